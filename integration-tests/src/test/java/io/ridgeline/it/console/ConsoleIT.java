@@ -353,7 +353,8 @@ class ConsoleIT {
                 .hasSize(ORDER_EVENTS)
                 .doesNotHaveDuplicates()
                 .allMatch(row -> row.contains("orders-1042"));
-        assertThat(browser.texts("nav a")).containsExactly("Events", "Groups", "Overview");
+        assertThat(browser.texts("nav a"))
+                .containsExactly("Events", "Streams", "Groups", "Schemas", "Overview");
         browser.press("nav [href$=overview]");
         browser.awaitText(ROWS, "n3", "alive");
         browser.press("#sign-out");
@@ -471,7 +472,7 @@ class ConsoleIT {
         browser.awaitText("#outcome", "Done");
         assertThat(typeOfMarkupEvent()).isEqualTo("$skipped");
         browser.press("nav [href$=audit]");
-        browser.awaitText(ROWS, "alice", "SkipEvent", "malicious");
+        browser.awaitText(ROWS, "alice", "Skip event", "malicious");
         browser.screenshot("audit");
     }
 

@@ -25,9 +25,23 @@ async function post(name, parameters, signal) {
   throw failure(body.error, body.message);
 }
 
-/** Returns the answer to a request, or throws an error with a `code`. */
+/**
+ * Returns the answer to a request, or throws an error with a `code`.
+ * @param {string} name
+ * @param {object} parameters
+ * @param {AbortSignal} [signal]
+ */
 export async function ask(name, parameters = {}, signal = undefined) {
   return (await post(name, parameters, signal)).json();
+}
+
+/** Sends a request once. The result gets the `answer` or the `error`. */
+export function load(name, parameters, { signal, update }) {
+  const state = {};
+  ask(name, parameters, signal)
+    .then((answer) => { state.answer = answer; }, (error) => { state.error = error; })
+    .then(() => signal.aborted || update());
+  return state;
 }
 
 /** Yields the lines of a streamed answer. */

@@ -7,17 +7,24 @@ import { ask, forgetToken, hasToken, setToken } from './api.js';
 import { toneOf, watchCluster } from './cluster.js';
 import { counted, sentence } from './format.js';
 import { badge, errorNotice, link, onSubmit } from './widgets.js';
+import { append } from './views/append.js';
 import { audit } from './views/audit.js';
+import { causes } from './views/causes.js';
 import { erasure } from './views/erasure.js';
 import { events } from './views/events.js';
 import { groups } from './views/groups.js';
+import { newGroup } from './views/new-group.js';
 import { operations } from './views/operations.js';
 import { members, overview } from './views/overview.js';
 import { partitions } from './views/partitions.js';
+import { schemas } from './views/schemas.js';
 import { streams } from './views/streams.js';
 import { subscribers } from './views/subscribers.js';
 
 const THEME = 'ridgeline-theme';
+
+/** The entries of the navigation under which the linked views appear. */
+const PARENTS = { causes: 'events', append: 'events', 'new-group': 'groups' };
 
 let session;
 let loginError;
@@ -26,12 +33,20 @@ let view;
 let sessionEnd;
 let isUpdateDue = false;
 
+/** Returns the views in the navigation. The first one is the default. */
 function allowedViews() {
-  const forReaders = session.mayRead ? { events } : {};
-  return session.mayOperate
-    ? { overview, partitions, subscribers, groups, streams, ...forReaders, operations, erasure, audit }
-    : { ...forReaders, ...(session.mayRead && { groups }), ...(session.mayErase && { erasure }), overview: members };
+  const { mayRead, mayOperate, mayErase } = session;
+  return mayOperate
+    ? { overview, partitions, subscribers, groups, streams, ...(mayRead && { events }), schemas, operations, erasure, audit }
+    : { ...(mayRead && { events, streams, groups }), ...(mayErase && { erasure }), ...((mayRead || mayErase) && { schemas }), overview: members };
 }
+
+/** Returns the views that only links lead to. */
+const linkedViews = () => ({
+  ...(session.mayRead && { causes }),
+  ...(session.mayWrite && { append }),
+  ...((session.mayRead || session.mayOperate) && { 'new-group': newGroup }),
+});
 
 function update() {
   if (isUpdateDue) return;
@@ -46,7 +61,7 @@ function update() {
 function openView() {
   if (!session) return;
   const [wanted, query] = location.hash.slice('#/'.length).split('?');
-  const views = allowedViews();
+  const views = { ...allowedViews(), ...linkedViews() };
   const name = Object.hasOwn(views, wanted) ? wanted : Object.keys(views)[0];
   const parameters = Object.fromEntries(new URLSearchParams(query));
   const focused = view?.element.contains(document.activeElement) && document.activeElement;
@@ -55,7 +70,7 @@ function openView() {
   // A new element, so that no input of the previous view remains.
   view = { name, end: new AbortController(), element: document.createElement('div') };
   view.render = views[name]({ parameters, session, cluster, update, signal: view.end.signal });
-  document.title = `${sentence(name)} · ${session.cluster} · Ridgeline`;
+  document.title = `${sentence(name.replace('-', ' '))} · ${session.cluster} · Ridgeline`;
   update();
   if (focused) queueMicrotask(() => focusContent(focused.name));
 }
@@ -130,7 +145,7 @@ const frame = () => html`
     ${brand}
     <nav aria-label="Views">
       ${Object.keys(allowedViews()).map((name) => html`
-        <a href=${link(name)} aria-current=${name === view.name ? 'page' : nothing}>${sentence(name)}</a>`)}
+        <a href=${link(name)} aria-current=${name === (PARENTS[view.name] ?? view.name) ? 'page' : nothing}>${sentence(name)}</a>`)}
     </nav>
     <div class="session">
       <span role="status">${health()}</span>
@@ -140,7 +155,7 @@ const frame = () => html`
     </div>
   </header>
   <main tabindex="-1" class=${cluster?.error ? 'stale' : ''}>
-    <h1 class="visually-hidden">${sentence(view.name)}</h1>
+    <h1 class="visually-hidden">${sentence(view.name.replace('-', ' '))}</h1>
     ${errorNotice(cluster?.error)}
     ${view.element}
   </main>`;

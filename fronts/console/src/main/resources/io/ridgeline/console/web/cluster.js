@@ -37,7 +37,7 @@ function partitionsOf(reports) {
 
 /** Merges the findings that several nodes report. Disks come first, since they cause most of the others. */
 function findingsOf({ items, failures }) {
-  const all = items.flatMap((report) => report.findings);
+  const all = items.flatMap((report) => report.findings).map(withGroup);
   for (const [node, message] of Object.entries(failures)) {
     if (!all.some((each) => each.code === 'NODE_UNREACHABLE' && each.node === node)) {
       const nextStep = 'Check that the node runs, and that this node can reach its port for clients and trusts its certificate.';
@@ -50,10 +50,18 @@ function findingsOf({ items, failures }) {
     all.push({ code: 'REPORT_OUTDATED', critical: false, node, partitions: [], message, nextStep: 'Check its log, its disk and its clock.' });
   }
   // One node reports all consumer groups, each in a finding of its own.
-  const subject = ({ code, node, message }) => `${code} ${code.startsWith('GROUP_') ? message : node}`;
+  const subject = ({ code, node, group }) => `${code} ${group || node}`;
   return [...Map.groupBy(all, subject).values()]
     .map((same) => ({ ...same[0], partitions: [...new Set(same.flatMap((each) => each.partitions))].sort((a, b) => a - b) }))
     .sort((a, b) => b.critical - a.critical || isSlowDisk(b) - isSlowDisk(a));
+}
+
+/** A finding about a consumer group concerns that group, and not the node that reports it. */
+function withGroup(finding) {
+  const { code, message } = finding;
+  if (code.startsWith('GROUP_')) return { ...finding, node: '', group: message.match(/^group (\S+)/)?.[1] ?? '' };
+  const group = code === 'RETENTION_STALLED' && message.match(/ that group (\S+) has /)?.[1];
+  return group ? { ...finding, node: '', group } : finding;
 }
 
 export const isSlowDisk = ({ code }) => code === 'DISK_SLOW' || code === 'DISK_STALLED';

@@ -7,7 +7,7 @@ const COLOURED_TOKENS_MAX = 20_000;
 const INDENTATION_MAX = 40;
 const JSON_TOKEN = /"(?:[^"\\]|\\.)*"|\{\s*\}|\[\s*\]|[{}[\],:]|[^\s{}[\],:"]+/g;
 
-export function content(heading, { size, base64 }) {
+export function content(heading, { size, base64 }, command = 'ridgeline get --json') {
   if (!size) return nothing;
   const data = Uint8Array.from(atob(base64), (character) => character.charCodeAt(0));
   const text = decode(data, data.length < size);
@@ -15,7 +15,7 @@ export function content(heading, { size, base64 }) {
   return html`
     <h3>${heading} <small>${bytes(size)}</small></h3>
     <pre tabindex="0">${text === null ? hex(shown) : indentIfJson(text)}</pre>
-    ${shown.length < size ? html`<p>These are the first ${bytes(shown.length)}. <code>ridgeline get --json</code> prints all.</p>` : nothing}`;
+    ${shown.length < size ? html`<p>These are the first ${bytes(shown.length)}. ${command && html`<code>${command}</code> prints all.`}</p>` : nothing}`;
 }
 
 function decode(data, isCut) {

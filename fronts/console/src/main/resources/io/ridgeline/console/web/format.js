@@ -13,11 +13,16 @@ export const sentence = (text) => text.charAt(0).toUpperCase() + text.slice(1);
 export const time = (instant) => new Date(instant).toLocaleString('sv');
 
 /** Returns the last instant of a local day, minute or second such as 2026-12-24 18:00, and any other text unchanged. */
-export function endOfTime(text) {
-  const [, day, minute = '23:59', second = ':59'] = text.trim().match(/^(\d{4}-\d\d-\d\d)(?:[ T](\d\d:\d\d)(:\d\d)?)?$/) ?? [];
-  const end = new Date(`${day}T${minute}${second}`);
+export const endOfTime = (text) => localInstant(text, '23:59', ':59')?.replace('.000Z', '.999999Z') ?? text;
+
+/** Returns the first instant of such a day, minute or second. */
+export const startOfTime = (text) => localInstant(text, '00:00', ':00') ?? text;
+
+function localInstant(text, defaultMinute, defaultSecond) {
+  const [, day, minute = defaultMinute, second = defaultSecond] = text.trim().match(/^(\d{4}-\d\d-\d\d)(?:[ T](\d\d:\d\d)(:\d\d)?)?$/) ?? [];
+  const instant = new Date(`${day}T${minute}${second}`);
   // Browsers take February 30 for a day in March.
-  return day && time(end).startsWith(day) ? end.toISOString().replace('.000Z', '.999999Z') : text;
+  return day && time(instant).startsWith(day) ? instant.toISOString() : null;
 }
 
 export function duration(seconds) {

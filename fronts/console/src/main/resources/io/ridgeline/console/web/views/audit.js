@@ -1,16 +1,20 @@
 // The latest audit records of all nodes.
 import { html } from '../template.js';
 import { poll } from '../api.js';
-import { time } from '../format.js';
+import { sentence, time } from '../format.js';
 import { badge, field, pollNotice, submitTo, table } from '../widgets.js';
+
+const request = ({ fields, message }) => html`
+  <div class="request">${Object.entries(fields).map(([name, value]) => html`<span><small>${name}</small> ${value}</span>`)}</div>
+  ${message && html`<small>${sentence(message)}</small>`}`;
 
 const COLUMNS = [
   ['Time', (each) => time(each.timeMillis)],
   ['User', (each) => html`${each.user} <small>${each.clientAddress}</small>`],
   ['Node', (each) => each.node],
-  ['Operation', (each) => each.operation],
+  ['Operation', (each) => sentence(each.operation.replace(/(?<=.)[A-Z]/g, (letter) => ` ${letter}`).toLowerCase())],
   ['Result', (each) => badge(each.result, each.result === 'OK' ? 'good' : 'warning')],
-  ['Request', (each) => html`<code>${each.request}</code> <small>${each.message}</small>`, 'wide'],
+  ['Request', request, 'wide'],
 ];
 
 export function audit(context) {

@@ -1,25 +1,42 @@
-// Stored events, the live tail, and the dialog with one event.
+// Stored events, the search in their data, and the live tail.
 import { html, nothing } from '../template.js';
-import { ask, lines, search } from '../api.js';
-import { content } from '../content.js';
+import { lines, search } from '../api.js';
+import { eventDialog } from '../event-dialog.js';
 import { counted, endOfTime, time } from '../format.js';
-import { badge, errorNotice, facts, field, link, placeholder, searchResults, submitTo, table } from '../widgets.js';
+import { scanProgress, startScan } from '../scan.js';
+import { streamPanel } from '../stream-panel.js';
+import { badge, errorNotice, field, link, searchResults, submitTo, table } from '../widgets.js';
 
 const TAIL_EVENTS_MAX = 200;
+const SAME_TIME_MILLIS = 5000;
+
+/** Shows the time of the writer only if it differs from that of the commit. */
+function times({ created, committed }) {
+  const differs = !committed || Math.abs(new Date(committed) - new Date(created)) > SAME_TIME_MILLIS;
+  return html`${committed ? time(committed) : '–'} ${differs ? html`<br><small>created ${time(created)}</small>` : nothing}`;
+}
+
+const data = ({ preview, match }) => match
+  ? html`${match.part === 'metadata' ? badge('metadata') : nothing}<code>${match.before}<mark>${match.text}</mark>${match.after}</code>`
+  : html`<code>${preview}</code>`;
 
 export function events(context) {
-  const { parameters } = context;
+  // The version names an event to open, and is no part of the search.
+  const { session, parameters: { version, ...parameters } } = context;
+  const { stream, key = '' } = parameters;
   const dialog = eventDialog(context);
+  const panel = stream && !stream.startsWith('$') && !parameters.id ? streamPanel(context) : null;
   const columns = [
-    ['Type', (event) => html`<button class="link" @click=${() => dialog.open(event)}>${event.type}</button>`],
-    ['Stream', (event) => event.stream],
+    ['Type', ({ type, partition, sequence }) => html`<button class="link" @click=${() => dialog.open(type, { partition, sequence })}>${type}</button>`],
+    ...(panel ? [] : [['Stream', (event) => event.stream]]),
     ['Version', (event) => event.version, 'number'],
-    ['Created', (event) => time(event.created)],
-    ['Committed', (event) => (event.committed ? time(event.committed) : '–')],
+    ['Committed', times],
     ['Tags', (event) => event.tags.map((tag) => html`<a href=${link('events', { ...parameters, id: '', tag })}>${badge(tag)}</a>`)],
-    ['Data', (event) => html`<code>${event.preview}</code>`, 'preview'],
+    ['Data', data, 'preview'],
   ];
-  const list = (parameters.live ? liveTail : storedEvents)(columns, context);
+  const stored = parameters.text && !parameters.id ? eventsWithText : storedEvents;
+  const list = (parameters.live ? liveTail : stored)(columns, { ...context, parameters });
+  if (stream && version) dialog.open('Event', { stream, key, version });
   return () => html`
     <form class="filters" role="search" @submit=${submitTo('events')}>
       ${field('Stream', 'stream', parameters.stream, 'all streams')}
@@ -31,10 +48,15 @@ export function events(context) {
       ${field('Tag', 'tag', parameters.tag, 'key=value')}
       ${field('Committed until', 'until', parameters.until, '2026-12-24 18:00')}
       ${field('Event id', 'id', parameters.id, 'any id')}
-      <button class="primary">Search</button>
-      <button name="live" value="true">Live tail</button>
+      <div class="line">
+        ${field('Data or metadata contains', 'text', parameters.text, 'any text; this scans the events that the fields above select')}
+        <button class="primary">Search</button>
+        <button name="live" value="true">Live tail</button>
+        ${session.mayWrite && !panel ? html`<a class="button" href=${link('append')}>Append…</a>` : nothing}
+      </div>
     </form>
-    ${list()} ${dialog.render()}`;
+    <div class=${panel ? 'beside' : ''}><div>${list()}</div>${panel?.()}</div>
+    ${dialog.render()}`;
 }
 
 function storedEvents(columns, context) {
@@ -43,6 +65,15 @@ function storedEvents(columns, context) {
   return () => html`
     ${searchResults('Events', columns, found)}
     <small>${id ? 'A search by id ignores the other fields.' : 'Newest first.'}</small>`;
+}
+
+function eventsWithText(columns, context) {
+  const parameters = { ...context.parameters, until: endOfTime(context.parameters.until ?? '') };
+  const found = [];
+  const scan = startScan('search', { parameters: () => parameters, add: (event) => found.push(event) > 0 }, context);
+  return () => html`
+    <section class="card">${scanProgress(scan, 'result', 'backward')} ${table('Events', columns, found)}</section>
+    <small>Newest first.</small>`;
 }
 
 function liveTail(columns, { parameters, signal, update }) {
@@ -75,45 +106,4 @@ function liveTail(columns, { parameters, signal, update }) {
       </div>
       ${table('New events', columns, tail.items, 'No new events yet.')}
     </section>`;
-}
-
-function eventDialog({ session, signal, update }) {
-  let shown = {};
-  async function open({ type, partition, sequence }) {
-    const opened = { type, body: placeholder('Loading…') };
-    shown = opened;
-    update();
-    document.querySelector('dialog').showModal();
-    opened.body = await ask('event', { partition, sequence }, signal).then((event) => details(event, session), errorNotice);
-    update();
-  }
-  const render = () => html`
-    <dialog aria-labelledby="event-type" closedby="any">
-      <div class="heading">
-        <h2 id="event-type">${shown.type}</h2>
-        <button @click=${({ target }) => target.closest('dialog').close()}>Close</button>
-      </div>
-      ${shown.body}
-    </dialog>`;
-  return { open, render };
-}
-
-function details(event, session) {
-  const { stream, partitionKey, partition, sequence } = event;
-  return html`
-    ${facts([
-      ['Stream', html`<a href=${link('events', { stream, key: partitionKey === stream ? '' : partitionKey })}>${stream}</a>`],
-      ['Version', event.version],
-      ['Id', event.id],
-      ['Created', event.created],
-      ['Committed', event.committed ?? '–'],
-      ['Ordinal', event.ordinal],
-      ['Position', `partition ${partition}, sequence ${sequence}`],
-      ['Partition key', partitionKey],
-      ['Content type', (event.contentType || 'application/json') + (event.schemaId ? `, schema ${event.schemaId}` : '')],
-      ['Tags', event.tags.length ? event.tags.map((tag) => badge(tag)) : '–'],
-    ])}
-    ${content('Data', event.data)} ${content('Metadata', event.metadata)}
-    ${session.mayOperate ? html`<a href=${link('operations', { operation: 'skip', partition, sequence })}>Skip this event…</a>` : nothing}
-    ${session.mayErase ? html`<p><a href=${link('erasure', { by: 'event', id: event.id, partitionKey })}>Erase this event…</a></p>` : nothing}`;
 }

@@ -1,13 +1,16 @@
 // The consumer groups, and one of them with its members and parked streams.
 import { html, nothing } from '../template.js';
 import { ask, poll } from '../api.js';
-import { count, counted, duration, sentence, time } from '../format.js';
+import { eventAddress, streamLink } from '../event-links.js';
+import { count, counted, duration, sentence, startOfTime, time } from '../format.js';
+import { onInput, startFields } from '../forms.js';
 import { badge, errorNotice, facts, field, link, onSubmit, placeholder, submitTo, table } from '../widgets.js';
 
 /**
  * @typedef {object} Group
  * @property {string} group
  * @property {string} mode
+ * @property {string} [affinity]
  * @property {string} state
  * @property {string | null} pauseReason
  * @property {string | null} problem
@@ -28,12 +31,8 @@ import { badge, errorNotice, facts, field, link, onSubmit, placeholder, submitTo
 /** @typedef {Group & {selects: string, members: Member[], parked: Parked[], nextPage: string}} Details */
 /** @typedef {Record<string, string | number | boolean>} Operation */
 /** @typedef {{dryRun: boolean, steps: string[], token: string}} Result */
-/** @typedef {{request?: Operation, busy?: boolean, result?: Result, error?: Error}} Run */
-/** @typedef {{parameters: Record<string, string>, session: {mayRead: boolean, mayOperate: boolean}, update: () => void, signal: AbortSignal}} Context */
-/**
- * @template T
- * @typedef {[heading: string, cell: (row: T) => unknown, kind?: string]} Column
- */
+/** @typedef {{request?: Operation, busy?: boolean, result?: Result, error?: Error, reset?: Record<string, string>}} Run */
+/** @import { Column, Context } from '../types.js' */
 
 const POLL_MILLIS = 1000;
 const LIST_POLL_MILLIS = 2000;
@@ -93,6 +92,7 @@ function allGroups(context) {
       <form class="filters" role="search" @submit=${submitTo('groups')}>
         ${field('Name begins with', 'prefix', prefix, 'all groups')}
         <button class="primary">Filter</button>
+        <a class="button" href=${link('new-group')}>Create a group…</a>
       </form>
       ${errorNotice(list.error)}
       <section class="card">${table('Groups', GROUP_COLUMNS, items, 'No consumer groups found.')}</section>
@@ -115,11 +115,27 @@ function oneGroup(context) {
     update();
     const ended = await ask('operation', { ...request, group }).then((result) => ({ request, result }), (error) => ({ request, error }));
     // Shows the effect together with the result, and not at the next poll.
-    if ('result' in ended && request.execute) found.answer = await ask('group', { group, page }).catch(() => found.answer);
+    if ('result' in ended && request.execute && request.operation !== 'group-delete') found.answer = await ask('group', { group, page }).catch(() => found.answer);
     run = ended;
     update();
     document.getElementById('outcome')?.focus();
   }
+
+  /** @param {Record<string, string>} values those of the form so far */
+  function askForReset(values) {
+    run = { reset: values };
+    update();
+  }
+
+  /** @param {Record<string, string>} values */
+  const planReset = ({ from, time: start = '' }) => send({ operation: 'group-reset', from, time: startOfTime(start) });
+
+  const resetForm = () => html`
+    <form id="reset" class="notice" @change=${onInput(askForReset)} @submit=${onSubmit(planReset)}>
+      ${startFields('Reset the group to', run.reset?.from)}
+      <button id="dry-run" class="primary">Dry run</button>
+      <button type="button" @click=${cancel}>Cancel</button>
+    </form>`;
 
   function cancel() {
     run = {};
@@ -156,24 +172,35 @@ function oneGroup(context) {
   }
 
   return () => {
+    if (run.request?.operation === 'group-delete' && run.result?.dryRun === false) {
+      return html`<div id="outcome" tabindex="-1">${outcome(run, send, cancel)}</div><a class="button" href=${link('groups')}>All groups</a>`;
+    }
     const details = found.error?.code === 'NOT_FOUND' ? undefined : found.answer;
     if (!details) return found.error ? errorNotice(found.error) : placeholder('Loading…');
     return html`
       ${errorNotice(found.error)}
       <section class="card group-facts">
         <div class="heading">
-          <h2><a href=${link('groups')}>Groups</a> / ${group} ${state(details)}</h2>
-          ${session.mayOperate ? pauseButton(details) : nothing}
+          <h2><a href=${link('groups')}>Groups</a> / ${group} ${state(details)}
+            ${details.parkedStreams ? badge(counted(details.parkedStreams, `parked ${unitOf(details)}`), 'warning') : nothing}</h2>
+          ${session.mayOperate ? html`
+            <div class="actions">
+              ${pauseButton(details)}
+              <button name="group-reset" ?disabled=${run.busy} @click=${() => askForReset({})}>Reset…</button>
+              ${button('Delete…', { operation: 'group-delete' })}
+            </div>` : nothing}
         </div>
         ${summary(details)}
       </section>
       ${obstacles(details).map((text) => html`<p class="notice warning">${text}</p>`)}
       <div id="outcome" tabindex="-1" aria-live="polite">${outcome(run, send, cancel)}</div>
+      ${run.reset ? resetForm() : nothing}
       <section id="parked" class="card">
         <div class="heading">
           <h2>Parked ${unitOf(details)}s <small>${count(details.parkedStreams)} of at most ${count(details.maxParked)}</small></h2>
           ${session.mayOperate && details.parkedStreams ? unparkButtons(' all', { all: true }) : nothing}
         </div>
+        ${details.parkedStreams ? html`<small>Later events of the same stream ${details.mode === 'by-event' ? 'go on' : 'wait'}.</small>` : nothing}
         ${table(`Parked ${unitOf(details)}s`, parkedColumns, details.parked, page ? `No further ${unitOf(details)}s are parked.` : `No ${unitOf(details)} is parked.`)}
         ${pageLinks(details, page)}
       </section>
@@ -188,7 +215,8 @@ function oneGroup(context) {
 const summary = (details) => facts([
   ...FIGURES.map(([name, value]) => [name, value(details)]),
   ['Checkpoint', details.checkpointTime ? time(details.checkpointTime) : '–'],
-  ['Mode', html`${details.mode} <small>led by ${details.leader}</small>`],
+  ['Mode', html`${details.mode} ${details.affinity ? html`<small>affinity ${details.affinity}</small>` : nothing}`],
+  ['Led by', details.leader],
   ['Selects', details.selects],
 ]);
 
@@ -215,14 +243,9 @@ function unitOf(group) {
  * @returns {Column<Parked>[]}
  */
 function columnsOfParked(mayRead) {
-  /** @param {Parked} parked */
-  function name({ stream, partitionKey }) {
-    const key = partitionKey === stream ? '' : partitionKey;
-    return html`${mayRead ? html`<a href=${link('events', { stream, key })}>${stream}</a>` : stream} ${key && html`<small>key ${key}</small>`}`;
-  }
   return [
-    ['Stream', name],
-    ['Version', (each) => each.version, 'number'],
+    ['Stream', (each) => (mayRead ? streamLink(each) : html`${each.stream} ${each.partitionKey === each.stream ? nothing : html`<small>key ${each.partitionKey}</small>`}`)],
+    ['Failed event', (each) => (mayRead ? html`<a href=${eventAddress(each)}>version ${each.version}</a>` : `version ${each.version}`)],
     ['Attempts', (each) => count(each.attempts), 'number'],
     ['Parked at', (each) => time(each.parkedAt)],
     ['Error', (each) => html`<code class="failure">${each.lastError}</code>`, 'wide'],
@@ -255,7 +278,7 @@ function outcome({ request, busy, error, result }, send, cancel) {
       <div><h3>Dry run: nothing has changed yet</h3>${steps}</div>
       <label class="flag"><input id="understood" type="checkbox" required>I understand that this cannot be undone.</label>
       <div class="actions">
-        <button id="execute" class="danger">Skip</button>
+        <button id="execute" class="danger">${sentence(String(request?.operation).replace('group-', ''))}</button>
         <button type="button" @click=${cancel}>Cancel</button>
       </div>
     </form>`;

@@ -16,6 +16,8 @@ const PHASES = {
   forward: 'waits for a coordinator on another node',
   reply: 'is answered',
 };
+// A group by event parks events, not streams.
+const TITLES = { GROUP_STREAMS_PARKED: 'Failures in a group' };
 const CELLS_MAX = 256;
 
 export const overview = ({ cluster, session }) => () => !cluster.nodes.length ? placeholder('Loading…') : html`
@@ -44,7 +46,7 @@ export function members(context) {
   return () => html`
     ${pollNotice(status)}
     <section class="card">${table('Nodes', columns, status.answer?.items)}</section>
-    <small>Findings, charts, the list of streams and operations need the role <code>operator</code>.</small>`;
+    <small>Findings, charts, the list of all streams and operations need the role <code>operator</code>.</small>`;
 }
 
 const allClear = ({ nodes }) => html`
@@ -53,11 +55,12 @@ const allClear = ({ nodes }) => html`
 const withCommands = (text) => text.split(/'(ridgeline [^']*)'/).map((part, i) => (i % 2 ? html`<code>${part}</code>` : part));
 
 function finding(found, cluster) {
-  const title = sentence(found.code.toLowerCase().replaceAll('_', ' '));
+  const title = TITLES[found.code] ?? sentence(found.code.toLowerCase().replaceAll('_', ' '));
+  const subject = found.group || found.node;
   return html`
     <article class="notice finding ${toneOf([found])}">
       <div>
-        <h2>${title}${found.node && `: ${found.node}`} <code>${found.code}</code> ${found.critical ? badge('critical', 'critical') : nothing}</h2>
+        <h2>${title}${subject && `: ${subject}`} <code>${found.code}</code> ${found.critical ? badge('critical', 'critical') : nothing}</h2>
         <p>${sentence(found.message)}.</p>
         <p><strong>Next step:</strong> ${withCommands(found.nextStep)}</p>
       </div>
@@ -73,10 +76,7 @@ function shortcut(found, nodes) {
     return partitions ? button('Move coordinators…', link('operations', { operation: 'transfer', partitions })) : nothing;
   }
   if (found.code === 'SUBSCRIBER_STALLED' || found.code === 'SLOW_READERS') return button('Show subscribers', link('subscribers'));
-  if (found.code.startsWith('GROUP_')) {
-    const group = found.message.match(/^group (\S+)/)?.[1] ?? '';
-    return button(group ? 'Show group' : 'Show groups', link('groups', { group }));
-  }
+  if ('group' in found) return button(found.group ? 'Show group' : 'Show groups', link('groups', { group: found.group }));
   const only = found.partitions.join();
   return only ? button(`Show ${counted(found.partitions.length, 'partition')}`, link('partitions', { only })) : nothing;
 }

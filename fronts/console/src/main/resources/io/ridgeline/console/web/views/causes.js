@@ -1,0 +1,137 @@
+// Why an event has happened: its causes and effects as a tree, and the consumer groups that get it.
+import { html, nothing } from '../template.js';
+import { load, poll } from '../api.js';
+import { eventDialog } from '../event-dialog.js';
+import { causesAddress, eventAddress, streamLink } from '../event-links.js';
+import { count, counted, sentence, time } from '../format.js';
+import { scanProgress, startScan } from '../scan.js';
+import { badge, errorNotice, link, placeholder, table } from '../widgets.js';
+
+/** @import { Column, Context, EventRow, Loaded } from '../types.js' */
+/** @typedef {{event: EventRow, causes: EventRow[], gap: string, correlationId: string, traceparent: string}} Origin */
+/** @typedef {{event: EventRow, effects: Branch[]}} Branch */
+/** @typedef {{stream: string, partitionKey: string, version: number, attempts: number, lastError: string}} Parked */
+/** @typedef {{group: string, mode: string, groupState: string, isSelected: boolean, state: string, parked?: Parked}} Progress */
+
+const EFFECTS_MAX = 500;
+const POLL_MILLIS = 3000;
+
+/** @type {Record<string, string>} */
+const TONES = { PASSED: 'good', PARKED: 'critical', BLOCKED: 'warning' };
+
+/** @type {Record<string, string>} */
+const OBSTACLES = { NO_MEMBERS: ' It has no members.', PAUSED: ' It is paused.', STOPPED: ' It has stopped.' };
+
+/** @type {Column<Progress>[]} */
+const GROUP_COLUMNS = [
+  ['Group', ({ group }) => html`<a href=${link('groups', { group })}>${group}</a>`],
+  ['Mode', (each) => each.mode],
+  ['This event', ({ state }) => badge(state.toLowerCase(), TONES[state])],
+  ['Details', (each) => html`${explanation(each)} ${each.isSelected ? nothing : 'Its query or pattern may exclude this event.'}`, 'wide'],
+];
+
+/** @param {Progress} progress */
+function explanation({ state, groupState, parked }) {
+  if (parked) {
+    const failed = state === 'PARKED' ? 'Failed' : html`Waits for <a href=${eventAddress(parked)}>version ${parked.version}</a>, which failed`;
+    return html`${failed} after ${counted(parked.attempts, 'attempt')}: <code class="failure">${parked.lastError}</code>`;
+  }
+  if (state === 'PASSED') return 'Handled, unless the group began after it or an operator skipped it.';
+  if (state === 'PENDING') return `The checkpoint has not reached it.${OBSTACLES[groupState] ?? ''}`;
+  return 'The checkpoint has passed it, but it may be parked or wait for a retry.';
+}
+
+/** @param {Context} context */
+export function causes(context) {
+  const { stream, key = '', version } = context.parameters;
+  const place = { stream, key, version };
+  const dialog = eventDialog(context);
+  /** @type {ReturnType<typeof findEffects> | undefined} */
+  let effects;
+  /** @type {Loaded<{items: Progress[], total: number}>} */
+  let groups = {};
+  /** @type {Loaded<Origin>} */
+  const origin = load('causes', place, { signal: context.signal, update: onLoaded });
+
+  function onLoaded() {
+    if (origin.answer) {
+      effects = findEffects(origin.answer.event, context);
+      groups = poll('progress', place, POLL_MILLIS, context);
+    }
+    context.update();
+  }
+
+  /**
+   * @param {Branch} branch
+   * @returns {object}
+   */
+  function item({ event, effects: children }) {
+    const { type, partition, sequence } = event;
+    const isCurrent = event === origin.answer?.event;
+    return html`
+      <li>
+        <div class="event" aria-current=${isCurrent ? 'true' : nothing}>
+          <button class="link" @click=${() => dialog.open(type, { partition, sequence })}>${type}</button>
+          <span>${streamLink(event)} <small>version ${event.version} · ${time(event.committed ?? event.created)}</small></span>
+          <code>${event.preview}</code>
+          ${isCurrent ? badge('this event') : html`<a href=${causesAddress(event)} title="Show the effects and the groups of this event">Select</a>`}
+        </div>
+        ${children.length ? html`<ul>${children.map(item)}</ul>` : nothing}
+      </li>`;
+  }
+
+  return () => {
+    if (!origin.answer || !effects) return origin.error ? errorNotice(origin.error) : placeholder('Loading…');
+    const { event, causes: chain, gap } = origin.answer;
+    const root = chain.reduceRight((effect, cause) => ({ event: cause, effects: [effect] }), effects.root);
+    const { items, total = 0 } = groups.answer ?? {};
+    return html`
+      <section id="causes" class="card">
+        <div class="heading"><h2>Causes and effects of ${event.type}</h2>${identifiers(origin.answer)}</div>
+        ${gap ? html`<p class="notice warning">${sentence(gap)}.</p>` : nothing}
+        ${gap || chain.length ? nothing : html`<p><small>This event names no cause: its metadata has no <code>$causationId</code>.</small></p>`}
+        <ul class="tree">${item(root)}</ul>
+        ${scanProgress(effects.scan, 'effect', 'forward')}
+      </section>
+      <section id="progress" class="card">
+        <h2>Consumer groups</h2>
+        ${errorNotice(groups.error)}
+        ${groups.error && !items ? nothing : table('Consumer groups', GROUP_COLUMNS, items, 'No group selects this event.')}
+        ${items && total > items.length ? html`<small>The first ${items.length} of ${count(total)}.</small>` : nothing}
+      </section>
+      ${context.session.prefixes.length ? html`
+        <small>You see only your own streams and groups. An effect is missing if an event that leads to it is in another stream.</small>` : nothing}
+      ${dialog.render()}`;
+  };
+}
+
+/**
+ * Starts to grow the tree of the effects of an event.
+ * @param {EventRow} event
+ * @param {Context} context
+ */
+function findEffects(event, context) {
+  /** @type {Branch} */
+  const root = { event, effects: [] };
+  const branches = new Map([[event.id, root]]);
+
+  /** @param {EventRow & {cause: string}} effect */
+  function add(effect) {
+    const branch = { event: effect, effects: [] };
+    branches.get(effect.cause)?.effects.push(branch);
+    // Ids are unique only within a partition key.
+    if (!branches.has(effect.id)) branches.set(effect.id, branch);
+    return true;
+  }
+
+  const parameters = () => ({ after: event.ordinal, ids: [...branches.keys()].join() });
+  return { root, scan: startScan('effects', { parameters, add, itemsMax: EFFECTS_MAX }, context) };
+}
+
+/** @param {Origin} origin */
+const identifiers = ({ correlationId, traceparent }) => html`
+  <small>
+    ${correlationId && html`Correlation <a href=${link('events', { text: correlationId })} title="Search for it">${correlationId}</a>`}
+    ${correlationId && traceparent ? '·' : nothing}
+    ${traceparent && html`Trace <code>${traceparent.match(/^[\da-f]{2}-([\da-f]{32})-/)?.[1] ?? traceparent}</code>`}
+  </small>`;

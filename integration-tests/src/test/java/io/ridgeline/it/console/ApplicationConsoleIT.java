@@ -1,0 +1,560 @@
+package io.ridgeline.it.console;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.DescriptorProtos.DescriptorProto;
+import com.google.protobuf.DescriptorProtos.FieldDescriptorProto;
+import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
+import com.google.protobuf.DescriptorProtos.FileDescriptorSet;
+import io.restassured.RestAssured;
+import io.restassured.response.Response;
+import io.ridgeline.client.Append;
+import io.ridgeline.client.AppendResult;
+import io.ridgeline.client.EventData;
+import io.ridgeline.client.Expect;
+import io.ridgeline.client.Group;
+import io.ridgeline.client.GroupAffinity;
+import io.ridgeline.client.GroupMember;
+import io.ridgeline.client.GroupStatus;
+import io.ridgeline.client.RecordedEvent;
+import io.ridgeline.client.RetentionRule;
+import io.ridgeline.client.RidgelineClient;
+import io.ridgeline.client.SchemaDefinition;
+import io.ridgeline.client.Source;
+import io.ridgeline.it.process.Browser;
+import io.ridgeline.it.process.Cli;
+import io.ridgeline.it.process.Node;
+import io.ridgeline.it.process.TestEnvironment;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/// The console's views for the developers of an application, in a real browser, on one node with
+/// logins. The reader and the writer are limited to the streams of `shop-`.
+class ApplicationConsoleIT {
+    private static final Path FOLDER = TestEnvironment.folder(ApplicationConsoleIT.class, "node");
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final String MARKUP = "<img src=x onerror=alert(1)>";
+    private static final String ROWS = ".scroll tbody tr";
+
+    private static Node node;
+    private static RidgelineClient client;
+    private static String admin;
+    private static String reader;
+    private static String writer;
+    private static @Nullable Browser started;
+    private static String signedIn = "";
+
+    @BeforeAll
+    static void start() throws IOException {
+        Path users = FOLDER.resolve("users.properties");
+        admin = Cli.addUser(FOLDER, users, "alice", "--role", "admin");
+        reader = Cli.addUser(FOLDER, users, "bob", "--role", "reader", "--streams", "shop-");
+        writer = Cli.addUser(FOLDER, users, "carol", "--role", "writer", "--streams", "shop-");
+        node =
+                Node.on(FOLDER.resolve("data"))
+                        .with("ridgeline.auth.users", users.toString())
+                        .start();
+        client =
+                RidgelineClient.builder()
+                        .servers("127.0.0.1:" + node.port())
+                        .token(admin)
+                        .timeout(PATIENCE)
+                        .build();
+    }
+
+    @AfterEach
+    void requireNoScriptErrorsAndNoMarkupFromUsers() {
+        if (started != null) {
+            assertThat(started.errors()).isEmpty();
+            assertThat(started.texts("main img")).isEmpty();
+        }
+    }
+
+    @AfterAll
+    static void stop() {
+        try (Node _ = node;
+                RidgelineClient _ = client) {
+            if (started != null) {
+                started.close();
+            }
+        }
+    }
+
+    private static String console() {
+        return "http://127.0.0.1:%d/console/".formatted(node.managementPort());
+    }
+
+    private static Browser open(String token, String view) {
+        if (started == null) {
+            started = new Browser(FOLDER);
+            started.resize(1360, 860);
+        }
+        if (!token.equals(signedIn)) {
+            started.open(console() + "logo.svg");
+            started.evaluate("sessionStorage.setItem('ridgeline-token', arguments[0])", token);
+            signedIn = token;
+        }
+        started.open(console() + "#/" + view);
+        return started;
+    }
+
+    private static void fill(Browser browser, String name, String value) {
+        browser.evaluate("document.getElementsByName(arguments[0])[0].value = ''", name);
+        browser.type("[name=%s]".formatted(name), value);
+    }
+
+    /// Sends a request of the page. Single quotes stand for double quotes.
+    private static String post(String token, String name, String json) {
+        return send(token, name, json, "X-Ridgeline-Console").asString();
+    }
+
+    private static Response send(String token, String name, String json, String header) {
+        return RestAssured.given()
+                .header(header, "true")
+                .header("Authorization", "Bearer " + token)
+                .contentType("application/json")
+                .body(json.replace('\'', '"'))
+                .post(console() + "api/" + name);
+    }
+
+    private static AppendResult appendEffect(
+            String stream, String type, String json, Object cause) {
+        String metadata =
+                """
+                {"$causationId":"%s","$correlationId":"checkout-8f3a",\
+                "traceparent":"00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01"}\
+                """
+                        .formatted(cause);
+        return client.append(stream)
+                .event(EventData.json(type, json).withMetadata(metadata))
+                .send();
+    }
+
+    private static UUID id(AppendResult result) {
+        return result.eventIds().getFirst();
+    }
+
+    private static GroupMember failAtVersion(Group group, long version) {
+        return group.attempts(1)
+                .listener(new GroupMember.Listener() {})
+                .start(event -> {
+                    if (event.version() == version) {
+                        throw new IllegalStateException("the mail server refused the address");
+                    }
+                });
+    }
+
+    @Test
+    void anEventShowsItsCausesItsEffectsAndItsGroups() {
+        UUID checkout =
+                id(client.append("carts-17").event("CartCheckedOut", "{\"items\":2}").send());
+        AppendResult order =
+                appendEffect("shop-order-17", "OrderPlaced", "{\"totalCents\":24990}", checkout);
+        UUID payment =
+                id(
+                        appendEffect(
+                                "shop-payment-17",
+                                "PaymentRequested",
+                                "{\"cents\":24990}",
+                                id(order)));
+        appendEffect("stock-tent", "StockReserved", "{\"sku\":\"TENT-2\"}", id(order));
+        appendEffect("shop-order-17", "OrderPaid", "{\"method\":\"card\"}", payment);
+        appendEffect("shop-order-18", "OrderPlaced", "{}", MARKUP);
+        client.group("reports").type("OrderPlaced").create();
+        client.group("unrelated").streamPrefix("shop-order-").type("Other").create();
+        try (GroupMember _ =
+                        failAtVersion(
+                                client.group("receipts").shared().streamPrefix("shop-order-17"),
+                                0);
+                GroupMember _ = client.group("orders").streamPrefix("shop-order-").start(_ -> {})) {
+            Browser browser = open(admin, "events?stream=shop-order-17&version=0");
+            browser.awaitText("dialog", "OrderPlaced", "24990");
+            browser.screenshot("event");
+            browser.press("dialog [href*=causes]");
+            browser.awaitText("#scan", "Finished", "3 effects in 4 later events");
+            assertThat(browser.texts(".tree .link"))
+                    .containsExactly(
+                            "CartCheckedOut",
+                            "OrderPlaced",
+                            "PaymentRequested",
+                            "OrderPaid",
+                            "StockReserved");
+            assertThat(browser.texts(".tree ul ul ul .link")).containsExactly("OrderPaid");
+            browser.awaitText("#causes", "checkout-8f3a", "4bf92f3577b34da6a3ce929d0e0e4736");
+            browser.awaitText(
+                    "#progress",
+                    "orders\texclusive\tpassed",
+                    "receipts\tshared\tparked",
+                    "refused the address",
+                    "reports\texclusive\tpending");
+            assertThat(browser.texts("#progress " + ROWS)).hasSize(3);
+            browser.screenshot("causes");
+
+            browser.press(".tree ul ul ul [href*=causes]");
+            browser.awaitText("#progress", "receipts\tshared\tblocked", "Waits for version 0");
+
+            open(reader, "causes?stream=shop-order-17&version=0");
+            browser.awaitText("#causes", checkout + " was not found", "Finished");
+            assertThat(browser.texts(".tree .link"))
+                    .containsExactly("OrderPlaced", "PaymentRequested", "OrderPaid");
+            browser.awaitText("#progress", "orders", "receipts");
+            assertThat(browser.texts("#progress " + ROWS)).hasSize(2);
+            open(reader, "causes?stream=shop-order-18&version=0");
+            browser.awaitText("#causes", MARKUP + "' is not the id of an event");
+            open(reader, "causes?stream=carts-17&version=0");
+            browser.awaitText("[role=alert]", "PERMISSION_DENIED");
+        }
+        List.of("reports", "unrelated", "receipts", "orders")
+                .forEach(group -> client.groups().delete(group, false));
+    }
+
+    @Test
+    void aLongChainIsFollowedInSteps() {
+        Append chain = client.append("chain");
+        UUID cause = UUID.randomUUID();
+        for (int i = 0; i <= 55; i++) {
+            String metadata = "{\"$causationId\":\"%s\"}".formatted(cause);
+            cause = UUID.randomUUID();
+            chain.event(EventData.json("Linked", "{}").withId(cause).withMetadata(metadata));
+        }
+        chain.send();
+
+        Browser browser = open(admin, "causes?stream=chain&version=0");
+        browser.awaitText("#scan", "Paused", "later events, up to 2");
+        browser.press("#scan button");
+        browser.awaitText("#scan", "Finished", "55 effects in 55 later events");
+        assertThat(post(admin, "causes", "{'stream':'chain','version':55}"))
+                .contains("there are earlier causes");
+    }
+
+    @Test
+    void causesThatFormACircleEnd() {
+        UUID id = UUID.randomUUID();
+        client.append("circle")
+                .event(
+                        EventData.json("T", "1")
+                                .withId(id)
+                                .withMetadata("{\"$causationId\":\"%s\"}".formatted(id)))
+                .send();
+        assertThat(post(admin, "causes", "{'stream':'circle','version':0}"))
+                .contains("form a circle");
+    }
+
+    @Test
+    void aSearchInDataAndMetadataCanBeStoppedAndContinued() {
+        client.append("shop-notes").event("Noted", "{\"text\":\"Grüße " + MARKUP + "\"}").send();
+        client.append("secret-notes").event("Noted", "\"grüße\"").send();
+        for (int batch = 0; batch < 11; batch++) {
+            Append append = client.append("shop-clicks");
+            for (int i = 0; i < 1_000; i++) {
+                append.event("Clicked", "{}");
+            }
+            append.send();
+        }
+        client.append("shop-notes")
+                .event(EventData.json("Noted", "{}").withMetadata("{\"by\":\"GRÜßE\"}"))
+                .send();
+
+        Browser browser = open(reader, "events");
+        browser.awaitCount(ROWS, 50);
+        // Holds back the second step of the scan until it is stopped.
+        browser.evaluate(
+                """
+                (() => {
+                  const original = fetch;
+                  let steps = 0;
+                  window.fetch = (url, options) => url === 'api/search' && ++steps === 2
+                    ? new Promise((_, reject) => options.signal.addEventListener('abort', reject))
+                    : original(url, options);
+                })()\
+                """);
+        browser.type("[name=text]", "grüße" + Browser.ENTER);
+        browser.awaitText("#scan", "Searching", "1 result in", "back to 2");
+        browser.screenshot("searching");
+        browser.press("#scan button");
+        browser.awaitText("#scan", "Stopped", "1 result in");
+        browser.press("#scan button");
+        browser.awaitText("#scan", "Finished", "2 results", "back to the oldest");
+        assertThat(browser.texts("mark")).containsExactly("GRÜßE", "Grüße");
+        browser.awaitText(ROWS, "metadata", MARKUP);
+
+        open(reader, "events?stream=shop-clicks&text=absent");
+        browser.awaitText("#scan", "Finished", "0 results in 11,000 events");
+        assertThat(post(reader, "search", "{'text':'%s'}".formatted("x".repeat(201))))
+                .contains("enter 1 to 200");
+
+        open(reader, "events?text=wanted&live=true");
+        browser.awaitText("#tail", "live");
+        client.append("shop-tail").event("Other", "1").event("Match", "\"wanted\"").send();
+        browser.awaitText(ROWS, "Match");
+        assertThat(browser.texts(ROWS)).hasSize(1);
+    }
+
+    @Test
+    void recentStreamsLeadToTheirMetadataAndRetention() {
+        client.retention()
+                .set(RetentionRule.ofPrefix("shop-sensor-").withMaxAge(Duration.ofDays(90)));
+        client.retention()
+                .setMetadata(
+                        "shop-sensor-a",
+                        "",
+                        "{\"$maxCount\":100,\"owner\":\"" + MARKUP + "\"}",
+                        Expect.any());
+        for (String name : List.of("a", "b", "c", "a")) {
+            client.append("shop-sensor-" + name).event("Measured", "{\"celsius\":21.5}").send();
+        }
+        client.append("secret-sensor").event("Measured", "{}").send();
+
+        Browser browser = open(admin, "streams");
+        browser.press(".tabs [href*=recent]");
+        browser.awaitText(ROWS + ":first-child", "secret-sensor", "Measured");
+        browser.screenshot("recent");
+
+        open(reader, "streams");
+        browser.awaitText(ROWS, "shop-sensor-b");
+        assertThat(browser.texts(ROWS + " td:first-child"))
+                .startsWith("shop-sensor-a", "shop-sensor-c", "shop-sensor-b")
+                .doesNotHaveDuplicates()
+                .noneMatch(name -> name.contains("secret"));
+        browser.press(ROWS + " a");
+        browser.awaitText(
+                "#stream",
+                "0 to 1",
+                "shop-sensor-* keeps events for 90 days",
+                "any limits in it replace",
+                "\"$maxCount\": 100",
+                MARKUP);
+        browser.awaitCount(ROWS, 2);
+        assertThat(browser.texts("[href*=append]")).isEmpty();
+        browser.screenshot("stream");
+        assertThat(post(reader, "stream", "{'stream':'secret-sensor'}"))
+                .contains("PERMISSION_DENIED");
+    }
+
+    @Test
+    void avroAndProtobufAreDecodedByTheirSchemas() {
+        client.schemas()
+                .register(
+                        "ParcelWeighed",
+                        SchemaDefinition.avro(
+                                """
+                                {"type":"record","name":"ParcelWeighed","fields":[
+                                  {"name":"parcel","type":"string"},{"name":"grams","type":"int"}]}
+                                """));
+        DescriptorProto.Builder message = DescriptorProto.newBuilder().setName("ParcelShipped");
+        message.addFieldBuilder()
+                .setName("carrier")
+                .setNumber(1)
+                .setType(FieldDescriptorProto.Type.TYPE_STRING);
+        FileDescriptorSet files =
+                FileDescriptorSet.newBuilder()
+                        .addFile(
+                                FileDescriptorProto.newBuilder()
+                                        .setName("parcel.proto")
+                                        .addMessageType(message))
+                        .build();
+        client.schemas()
+                .register("ParcelShipped", SchemaDefinition.protobuf(files.toByteArray(), ""));
+        HexFormat hex = HexFormat.of();
+        client.append("shop-parcel-1")
+                .event(EventData.of("ParcelWeighed", "avro/binary", hex.parseHex("047031d00f")))
+                .event(
+                        EventData.of(
+                                        "ParcelShipped",
+                                        "application/protobuf",
+                                        hex.parseHex("0a0344484c"))
+                                .withSchemaId(1))
+                .event(EventData.of("ParcelShipped", "application/protobuf", hex.parseHex("1001")))
+                .send();
+
+        Browser browser = open(reader, "events?stream=shop-parcel-1");
+        browser.awaitText(
+                ROWS,
+                "{\"parcel\":\"p1\",\"grams\":1000}",
+                "{\"carrier\":\"DHL\"}",
+                "2 bytes of binary data");
+        browser.press(ROWS + " button");
+        browser.awaitText("dialog", "does not match schema 1", "10 01");
+        open(reader, "events?stream=shop-parcel-1&version=1");
+        browser.awaitText("dialog", "decoded from Protobuf", "\"carrier\": \"DHL\"");
+        browser.screenshot("decoded");
+        browser.press("dialog [href*=schemas]");
+        browser.awaitText("#schema", "message ParcelShipped {\n  string carrier = 1;");
+        browser.awaitText(ROWS, "avro", "protobuf", "backward-transitive");
+        browser.press(ROWS + " [href*=Weighed]");
+        browser.awaitText("#schema", "\"name\": \"grams\"");
+        browser.screenshot("schemas");
+
+        open(reader, "events?prefix=shop-parcel-&text=1000");
+        browser.awaitText(
+                "#scan", "Finished", "1 result in 3 events", "1 event could not be decoded");
+    }
+
+    @Test
+    void aWriterAppendsAnEventOnce() {
+        Browser browser = open(writer, "events?stream=shop-manual");
+        browser.press("#stream [href*=append]");
+        browser.type("[name=data]", "{oops}");
+        browser.type("[name=type]", "Corrected");
+        browser.type("[name=metadata]", "{\"by\":\"carol\"}");
+        browser.type("[name=tags]", "region=eu");
+        browser.press("#append");
+        browser.awaitText("#outcome", "The data is not valid JSON", "double quotes");
+        fill(browser, "data", "{\"cents\": 9007199254740993}");
+        browser.type("[name=expect]", "3" + Browser.ENTER);
+        browser.awaitText("#outcome", "VERSION_CONFLICT");
+        fill(browser, "expect", "new" + Browser.ENTER);
+        browser.awaitText("#outcome", "Appended as version 0 of shop-manual");
+        browser.screenshot("append");
+        browser.press("#append");
+        browser.awaitText("#outcome", "already stored as version 0");
+        try (var events = client.read(Source.stream("shop-manual")).linearizable().stream()) {
+            assertThat(events.map(ApplicationConsoleIT::describe))
+                    .containsExactly(
+                            "Corrected {\"cents\": 9007199254740993} {\"by\":\"carol\"} [eu]");
+        }
+        fill(browser, "stream", "secret-manual" + Browser.ENTER);
+        browser.awaitText("#outcome", "PERMISSION_DENIED");
+
+        String event =
+                "{'stream':'shop-manual','type':'T','data':'1','id':'%s'}"
+                        .formatted(UUID.randomUUID());
+        assertThat(post(reader, "append", event)).contains("PERMISSION_DENIED");
+        assertThat(send(writer, "append", event, "X-Other").statusCode()).isEqualTo(403);
+        assertThat(client.range("shop-manual", "").count()).isOne();
+    }
+
+    private static String describe(RecordedEvent event) {
+        return String.join(
+                " ",
+                event.type(),
+                event.dataText(),
+                event.metadataText(),
+                event.tagValues("region").toString());
+    }
+
+    @Test
+    void groupsOfAllModesAreCreatedResetAndDeleted() {
+        client.append("shop-jobs-1").event("Queued", "1").event("Queued", "2").send();
+        for (String mode : List.of("exclusive", "shared", "by event")) {
+            String name = "jobs-" + mode.replace(' ', '-');
+            Browser browser = open(reader, "groups");
+            browser.press("[href$=new-group]");
+            browser.type("[name=mode]", mode);
+            browser.type("[name=group]", name);
+            browser.type("[name=from]", "new");
+            if (mode.equals("by event")) {
+                browser.type("[name=affinity]", "stream");
+                browser.press("#create");
+                browser.awaitText("#outcome", "PERMISSION_DENIED");
+                browser.screenshot("new-group");
+            }
+            browser.type("[name=prefixes]", "shop-jobs-");
+            browser.press("#create");
+            browser.awaitText(".group-facts", name, mode.replace(' ', '-'), "prefix shop-jobs-");
+            assertThat(browser.texts("main button")).isEmpty();
+        }
+        assertThat(client.groups().status("jobs-by-event").affinity())
+                .contains(GroupAffinity.STREAM);
+        assertThat(
+                        post(
+                                admin,
+                                "create-group",
+                                "{'group':'jobs-shared','mode':'shared','from':'end'}"))
+                .contains("jobs-shared exists");
+        assertThat(post(admin, "create-group", "{'group':'g','mode':'shared','from':'time'}"))
+                .contains("the time is missing");
+        assertThat(
+                        post(
+                                reader,
+                                "operation",
+                                "{'operation':'group-delete','group':'jobs-shared','execute':true}"))
+                .contains("PERMISSION_DENIED");
+
+        for (String name : List.of("jobs-exclusive", "jobs-shared", "jobs-by-event")) {
+            Browser browser = open(admin, "groups?group=" + name);
+            browser.awaitText(".group-facts", name);
+            browser.press("[name=group-reset]");
+            if (name.equals("jobs-shared")) {
+                browser.type("[name=from]", "a commit");
+                browser.type("[name=time]", "2020-01-01 18:00");
+                browser.screenshot("reset");
+            }
+            browser.press("#dry-run");
+            browser.awaitText("#outcome", "Dry run", "has 2 events to handle");
+            assertThat(client.groups().status(name).lagEvents().orElse(0)).isZero();
+            confirm(browser);
+            browser.awaitText(".group-facts .facts > :first-child dd", "2");
+
+            browser.press("[name=group-delete]");
+            browser.awaitText("#outcome", "Dry run", "its events stay");
+            assertThat(client.groups().list()).map(GroupStatus::name).contains(name);
+            confirm(browser);
+            assertThat(client.groups().list()).map(GroupStatus::name).doesNotContain(name);
+        }
+
+        Browser browser = open(admin, "audit");
+        browser.awaitText(
+                ROWS,
+                "Create group",
+                "mode by event",
+                "stream prefixes shop-jobs-",
+                "Reset group",
+                "start oldest event",
+                "start new events",
+                "Delete group");
+        browser.screenshot("audit");
+    }
+
+    private static void confirm(Browser browser) {
+        browser.type("#understood", " ");
+        browser.press("#execute");
+        browser.awaitText("#outcome", "Done");
+    }
+
+    @Test
+    void aFindingNamesItsGroupWhoseParkedEventCanBeOpened() {
+        client.append("shop-outbox")
+                .event("MailQueued", "{\"to\":\"ada@example.org\"}")
+                .event("MailQueued", "{\"to\":\"nobody\"}")
+                .event("MailQueued", "{\"to\":\"grace@example.org\"}")
+                .send();
+        try (GroupMember _ =
+                failAtVersion(
+                        client.group("mail")
+                                .source(Source.stream("shop-outbox"))
+                                .byEvent()
+                                .member("mailer-1"),
+                        1)) {
+            Browser browser = open(admin, "overview");
+            browser.awaitText(
+                    "#findings", "Failures in a group: mail", "ridgeline group retry mail --all");
+            browser.screenshot("finding");
+            browser.press("#findings [href$='group=mail']");
+            browser.awaitText("#parked", "Parked events", "refused the address");
+            browser.screenshot("by-event");
+            browser.press("#parked [href*=version]");
+            browser.awaitText("dialog[open]", "Version 1 of shop-outbox", "nobody");
+
+            // Later events overtake the parked one.
+            open(admin, "causes?stream=shop-outbox&version=2");
+            browser.awaitText("#progress", "mail\tby-event\tpassed");
+
+            open(admin, "groups?group=mail");
+            browser.press("#parked tbody [name=group-skip]");
+            browser.awaitText("#outcome", "Dry run", "shop-outbox");
+            confirm(browser);
+            browser.awaitText("#parked", "No event is parked.");
+        }
+        client.groups().delete("mail", false);
+    }
+}
