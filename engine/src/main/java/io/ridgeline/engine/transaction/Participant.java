@@ -107,7 +107,12 @@ public final class Participant {
 
     /// Tells the decision, and makes it if there is none (T7).
     private void ask(ExecuteTransaction request, TransactionAttempt attempt) {
-        Entry commitRecord = find(request).filter(attempt::isCommitRecord).orElse(null);
+        Entry commitRecord =
+                find(request)
+                        .filter(entry ->
+                                attempt.isCommitRecord(entry)
+                                        || entry.transaction().sameContent(request.transaction()))
+                        .orElse(null);
         if (commitRecord != null) {
             answerAppended(request, commitRecord);
             return;

@@ -359,7 +359,8 @@ public final class TransactionDriver {
             boolean needsEvents = step.kind() == Kind.PREPARE || step.kind() == Kind.DECIDE;
             submit(
                     step,
-                    needsEvents
+                    // A retry in another span has another hash, so only its events identify it.
+                    needsEvents || step.kind() == Kind.ASK
                             ? part.events().copy()
                             : TransactionStep.withoutEvents(
                                     part.key(), part.events().firstEvent().id()),
