@@ -18,6 +18,7 @@ import io.ridgeline.engine.request.AppendResult.VersionConflict;
 import io.ridgeline.engine.request.Expectation;
 import io.ridgeline.engine.request.ReadIndexRequest;
 import io.ridgeline.engine.request.ReadIndexResult;
+import io.ridgeline.engine.request.SnapshotStreams;
 import io.ridgeline.engine.request.StreamCondition;
 import io.ridgeline.engine.request.StreamVersions;
 import io.ridgeline.engine.settings.Limits;
@@ -28,8 +29,10 @@ import io.ridgeline.spi.event.Ordinals;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Tag;
 import io.ridgeline.spi.event.Transaction;
+import io.ridgeline.spi.event.Trim;
 import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.EntryKind;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -338,6 +341,55 @@ class SingleReplicaTest {
                                             new StreamVersions(S, 1, 1)),
                                     true,
                                     timeOf(2)));
+        }
+    }
+
+    @Nested
+    class ASnapshot {
+        private static final StreamKey SNAPSHOTS = SnapshotStreams.of(S);
+
+        private final SingleNode node = SingleNode.started();
+
+        private static Transaction snapshot(long id) {
+            ByteBuffer empty = ByteBuffer.allocate(0);
+            return transaction(
+                    new NewEvent(
+                            new UUID(0, id),
+                            SNAPSHOTS.stream(),
+                            SnapshotStreams.TYPE,
+                            "",
+                            1_000,
+                            0,
+                            List.of(),
+                            empty,
+                            empty));
+        }
+
+        /// {@return whether the snapshot with a version is trimmed}
+        private boolean isTrimmed(SingleNode at, long version) {
+            return !(at.appended(
+                            one(100 + version, "other"),
+                            new StreamCondition(SNAPSHOTS, new Expectation.NotTrimmed(version)))
+                    instanceof Appended);
+        }
+
+        @Test
+        void isTrimmedByTheNextOne() {
+            node.appended(snapshot(1));
+            node.appended(snapshot(2));
+            SingleNode restarted = node.restarted();
+
+            assertThat(List.of(isTrimmed(restarted, 0), isTrimmed(restarted, 1)))
+                    .containsExactly(true, false);
+        }
+
+        @Test
+        void isTrimmedWithTheEventsOfItsStream() {
+            node.appended(one(1, "s"));
+            node.appended(snapshot(2));
+            node.appended(new Trim(S, 0, 0).toTransaction(new UUID(0, 3), 1_000));
+
+            assertThat(isTrimmed(node.restarted(), 0)).isTrue();
         }
     }
 

@@ -1,5 +1,6 @@
 package io.ridgeline.cli.backup;
 
+import io.ridgeline.api.forms.ReservedNames;
 import io.ridgeline.api.v1.StoredTransaction;
 import io.ridgeline.cli.output.CommandTally;
 import io.ridgeline.client.Erase;
@@ -10,23 +11,54 @@ import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
 import io.ridgeline.client.Tag;
 import io.ridgeline.spi.event.Events;
+import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// The events with a tag that a folder has, and that the cluster does not show any more. An erasure
 /// by tag can miss them: a trimmed event loses its tags when a replica frees its space.
 final class TaggedRemains {
     private final Set<Found> found = new LinkedHashSet<>();
-    private final List<CommandTally.Shortfall> unsearched = new ArrayList<>();
+    private final Set<CommandTally.Shortfall> unsearched = new LinkedHashSet<>();
 
-    private record Found(int partition, long sequence, EventKey event) {}
+    /// The Java client's snapshots of the streams that have those events.
+    private final Set<Found> snapshots = new LinkedHashSet<>();
 
-    /// Reads all files with events.
+    private record Found(int partition, long sequence, StreamKey stream, EventKey event) {}
+
+    /// Reads all files with events, and again if it finds any.
     void search(BackupFolder folder, Tag tag, RidgelineClient client) {
+        collect(
+                folder,
+                (_, event) ->
+                        event.tags().stream()
+                                .anyMatch(each ->
+                                        each.key().equals(tag.key())
+                                                && each.value().equals(tag.value())),
+                found);
+        // Makes the lookups include all saved events, so that a replica that lags cannot hide one.
+        Position _ = client.end(Source.all());
+        found.removeIf(each -> client.get(each.event.id(), each.event.partitionKey()).isPresent());
+        Set<StreamKey> ofSnapshots =
+                found.stream()
+                        .map(each ->
+                                new StreamKey(
+                                        each.stream.partitionKey(),
+                                        ReservedNames.SNAPSHOT_PREFIX + each.stream.stream()))
+                        .collect(Collectors.toSet());
+        if (!ofSnapshots.isEmpty()) {
+            collect(folder, (stream, _) -> ofSnapshots.contains(stream), snapshots);
+        }
+    }
+
+    private void collect(
+            BackupFolder folder, BiPredicate<StreamKey, Events> isWanted, Set<Found> into) {
         for (int backup = folder.firstNumber(), last = folder.lastNumber();
                 backup <= last;
                 backup++) {
@@ -35,7 +67,8 @@ final class TaggedRemains {
                     file.partition()
                             .ifPresent(partition ->
                                     folder.transactionsAt(file.path())
-                                            .forEach(each -> search(partition, each, tag)));
+                                            .forEach(each ->
+                                                    collect(partition, each, isWanted, into)));
                 } catch (BackupException e) {
                     unsearched.add(
                             new CommandTally.Shortfall(
@@ -43,21 +76,22 @@ final class TaggedRemains {
                 }
             }
         }
-        // Makes the lookups include all saved events, so that a replica that lags cannot hide one.
-        Position _ = client.end(Source.all());
-        found.removeIf(each -> client.get(each.event.id(), each.event.partitionKey()).isPresent());
     }
 
-    private void search(int partition, StoredTransaction stored, Tag tag) {
+    private static void collect(
+            int partition,
+            StoredTransaction stored,
+            BiPredicate<StreamKey, Events> isWanted,
+            Set<Found> into) {
         Transaction transaction = Transaction.parse(stored.getPayload().asReadOnlyByteBuffer());
         for (Events event = transaction.events(); event.next(); ) {
-            if (event.tags().stream()
-                    .anyMatch(each ->
-                            each.key().equals(tag.key()) && each.value().equals(tag.value()))) {
-                found.add(
+            StreamKey stream = transaction.streams().get(event.streamPlace());
+            if (isWanted.test(stream, event)) {
+                into.add(
                         new Found(
                                 partition,
                                 event.sequence(),
+                                stream,
                                 new EventKey(transaction.partitionKey(), event.id())));
             }
         }
@@ -89,10 +123,11 @@ final class TaggedRemains {
     /// Adds them to the erasures of a scrub. The cluster has no record of those that a recovery has
     /// given up.
     void addTo(KnownErasures erasures) {
-        found.forEach(each -> erasures.add(each.partition, each.sequence, each.event.id()));
+        Stream.concat(found.stream(), snapshots.stream())
+                .forEach(each -> erasures.add(each.partition, each.sequence, each.event.id()));
     }
 
     List<CommandTally.Shortfall> unsearched() {
-        return unsearched;
+        return List.copyOf(unsearched);
     }
 }

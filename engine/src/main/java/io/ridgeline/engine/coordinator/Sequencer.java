@@ -14,6 +14,7 @@ import io.ridgeline.engine.request.SnapshotStreams;
 import io.ridgeline.engine.request.SystemNames;
 import io.ridgeline.engine.retention.MetadataLimits;
 import io.ridgeline.engine.settings.Limits;
+import io.ridgeline.spi.event.Erasure;
 import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
@@ -23,8 +24,11 @@ import io.ridgeline.spi.storage.EntryKind;
 import io.ridgeline.spi.storage.LogPosition;
 import io.ridgeline.spi.storage.StorageException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.UUID;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// Decides on each transaction: it is a repeat, a conflict, refused, or the next entry of the log.
 ///
@@ -85,7 +89,58 @@ public final class Sequencer {
                 || refuseByLimits(request, transaction, available)) {
             return;
         }
-        order(request, transaction);
+        StreamKey outdated = snapshotsOutdatedBy(transaction);
+        if (outdated == null || trimAll(outdated, request)) {
+            order(request, transaction);
+        }
+    }
+
+    /// {@return the stream of snapshots that a transaction replaces, or whose events it deletes}
+    private @Nullable StreamKey snapshotsOutdatedBy(Transaction transaction) {
+        if (SnapshotStreams.isIn(transaction)) {
+            return transaction.streams().getFirst();
+        } else if (!transaction.isTrim() || Erasure.isIn(transaction)) {
+            return null;
+        }
+        Trim trim = Trim.of(transaction);
+        return SystemNames.isReserved(trim.stream().stream())
+                        || firstVersionAfter(trim) == log.ancestry().firstVersion(trim.stream())
+                ? null
+                : SnapshotStreams.of(trim.stream());
+    }
+
+    /// Trims the events that a stream has left. This precedes the request in the log, so no replica
+    /// has the request without it.
+    ///
+    /// @return false if the request was refused
+    private boolean trimAll(StreamKey stream, ExecuteTransaction request) {
+        long next = log.ancestry().lastVersion(stream) + 1;
+        if (next == 0 || next == log.ancestry().firstVersion(stream)) {
+            return true;
+        }
+        // No other trim of the stream in this log has this result, so the id is new.
+        UUID id =
+                UUID.nameUUIDFromBytes(
+                        (context.partition() + "/" + next + "/" + stream.stream())
+                                .getBytes(StandardCharsets.UTF_8));
+        Transaction trim =
+                new Trim(stream, next - 1, 0)
+                        .toTransaction(id, request.transaction().firstEvent().createdMicros());
+        trim.assign(log.nextSequence(), new long[] {log.ancestry().nextVersion(trim, 0)});
+        Trim.assign(trim, next);
+        LogPosition position = new LogPosition(log.lastIndex() + 1, epoch);
+        Entry entry = Entry.of(context.partition(), position, log.times().assign(trim));
+        try {
+            log.append(entry);
+        } catch (StorageException e) {
+            if (refuseByStorage(request, e, entry.lengthBytes())) {
+                return false;
+            }
+            throw e;
+        }
+        replication.add(entry);
+        context.touch();
+        return true;
     }
 
     public boolean refuseBySize(ExecuteTransaction request, int bytes) {

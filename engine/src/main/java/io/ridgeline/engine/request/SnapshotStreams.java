@@ -4,8 +4,9 @@ import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
 
 /// The names of the streams in which clients cache the state of other streams. Each shares the
-/// partition key and the access rights of its subject, and is erased with it. Only a reader of such
-/// a stream gets its events.
+/// partition key and the access rights of its subject, and is erased with it. Reads of other
+/// sources leave its events out. The coordinator trims a snapshot before the next one, and before a
+/// trim of its subject.
 public final class SnapshotStreams {
     /// The type of their events.
     public static final String TYPE = "$snapshot";

@@ -4,7 +4,6 @@ import io.grpc.Context;
 import io.grpc.MethodDescriptor;
 import io.ridgeline.engine.request.AppendCondition;
 import io.ridgeline.engine.request.QueryCondition;
-import io.ridgeline.engine.request.SnapshotStreams;
 import io.ridgeline.engine.request.StreamCondition;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
@@ -218,10 +217,7 @@ public final class CallAccess {
     /// @return the refusal; null if the transaction is allowed
     public @Nullable Refusal check(Transaction transaction, List<AppendCondition> conditions) {
         boolean isTrim = transaction.isTrim();
-        // Writers delete the snapshots that they replace.
-        if (isTrim
-                && !user.has(Permission.TRIM)
-                && !SnapshotStreams.contains(Trim.of(transaction).stream().stream())) {
+        if (isTrim && !user.has(Permission.TRIM)) {
             return refuseTrim();
         }
         if (user.streamPrefixes().isEmpty()) {

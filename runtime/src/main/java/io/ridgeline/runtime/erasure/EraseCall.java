@@ -7,7 +7,6 @@ import io.ridgeline.spi.event.Transaction;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
@@ -26,9 +25,6 @@ final class EraseCall {
 
     /// The same for the snapshots beyond the cut.
     private final Set<StreamKey> countedLaterSnapshots = new HashSet<>();
-
-    /// The snapshots of clients that this call has counted, by their ids.
-    private final Set<UUID> clientSnapshots = new HashSet<>();
 
     /// @param logs those of all partitions
     EraseCall(
@@ -58,7 +54,6 @@ final class EraseCall {
                                                 page -> {
                                                     eraseDerived(page);
                                                     erase(eraser, page);
-                                                    eraseRacingSnapshots(eraser, page);
                                                     tally.add(page.events().size(), page.streams());
                                                 },
                                                 tally::stopIfLate);
@@ -73,9 +68,6 @@ final class EraseCall {
         if (!request.getDryRun() && !page.streams().isEmpty()) {
             boolean _ = eraseAll(DerivedEvents.errorsOf(page.streams()), logs, erasers);
         }
-        // These are only a cache, so there is no reason to keep them.
-        eraseClientSnapshots(
-                new ClientSnapshots(logs).outdated(page.touched(), page.streams()), logs);
         if (request.getKeepSnapshots()) {
             return;
         }
@@ -85,31 +77,6 @@ final class EraseCall {
                 page.streams(),
                 (partition, transaction) -> !cut.covers(partition, transaction),
                 countedLaterSnapshots);
-    }
-
-    /// Clients could store snapshots of the events until their notices were appended.
-    private void eraseRacingSnapshots(PartitionEraser eraser, Matches.Page page) {
-        if (!request.getDryRun() && !page.streams().isEmpty()) {
-            List<LogView> latest = eraser.latestOwners(page.streams());
-            eraseClientSnapshots(
-                    new ClientSnapshots(latest).outdated(page.streams(), Set.of()), latest);
-        }
-    }
-
-    private synchronized void eraseClientSnapshots(Selector snapshots, List<LogView> among) {
-        for (LogView log : snapshots.among(among)) {
-            PartitionEraser eraser = erasers.apply(log);
-            new Matches(log, RequestCut.NONE::covers)
-                    .forEach(
-                            snapshots,
-                            found -> {
-                                erase(eraser, found);
-                                int before = clientSnapshots.size();
-                                clientSnapshots.addAll(found.events().values());
-                                tally.add(clientSnapshots.size() - before, Set.of());
-                            },
-                            () -> false);
-        }
     }
 
     private void eraseSnapshots(

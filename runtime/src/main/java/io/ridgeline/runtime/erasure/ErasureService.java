@@ -29,6 +29,7 @@ public final class ErasureService {
     private final ReadService reads;
     private final LogViews views;
     private final Receipts receipts;
+    private final SnapshotSweep snapshots = new SnapshotSweep();
     private final BlockingCalls calls = new BlockingCalls("erasures", 16);
 
     /// @param running returns null until the node has opened its partitions
@@ -89,7 +90,7 @@ public final class ErasureService {
         }
         new EraseCall(request, logs, cut, tally, erasers(tally::onEffect)).run(selector);
         if (!request.getDryRun() && !tally.hasMore()) {
-            List<LogView> _ = withoutStaleErrors(views.take());
+            List<LogView> _ = withoutDerivedEvents(views.take());
         }
         return tally.toResponse();
     }
@@ -121,18 +122,20 @@ public final class ErasureService {
     }
 
     /// {@return views of all logs, after erasing the errors that groups have stored for erased
-    /// events}
-    private List<LogView> withoutStaleErrors(List<LogView> logs) {
-        return LogViews.refusingFailures(() ->
-                EraseCall.eraseAll(
-                        new DerivedEvents(logs).errorsOfErased(), logs, erasers(() -> {})))
-                ? views.take()
-                : logs;
+    /// events, and the snapshots that clients have built from them}
+    private List<LogView> withoutDerivedEvents(List<LogView> logs) {
+        boolean hadErrors =
+                LogViews.refusingFailures(() ->
+                        EraseCall.eraseAll(
+                                new DerivedEvents(logs).errorsOfErased(), logs, erasers(() -> {})));
+        boolean hadSnapshots =
+                LogViews.refusingFailures(() -> snapshots.run(logs, erasers(() -> {})));
+        return hadErrors || hadSnapshots ? views.take() : logs;
     }
 
     /// Answers `GetErasureReceipt`.
     public CompletableFuture<ErasureReceipt> receipt(CallAccess caller) {
         caller.requireEraserOrOperator();
-        return calls.run(() -> receipts.issue(withoutStaleErrors(withAllNotices())));
+        return calls.run(() -> receipts.issue(withoutDerivedEvents(withAllNotices())));
     }
 }

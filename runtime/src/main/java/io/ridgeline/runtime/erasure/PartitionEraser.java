@@ -9,12 +9,10 @@ import io.ridgeline.runtime.read.ReadService;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.spi.event.Erasure;
-import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.storage.Entry;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -56,15 +54,6 @@ final class PartitionEraser {
             catchUp();
         }
         announce(append(0, events));
-    }
-
-    /// {@return the logs to which some streams are written, with all that they have until now}
-    List<LogView> latestOwners(Set<StreamKey> streams) {
-        return streams.stream()
-                .map(stream -> context.partitions().ofKey(stream.partitionKey()))
-                .distinct()
-                .map(owner -> LogView.take(reads, owner))
-                .toList();
     }
 
     /// Erases the prepared copies of all transactions over several keys, if there are any.

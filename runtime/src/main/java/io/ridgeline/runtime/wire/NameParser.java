@@ -44,7 +44,7 @@ public final class NameParser {
     }
 
     public String stream() {
-        return recent(streams, "events.stream", NameParser::hasSubject);
+        return recent(streams, "events.stream", NameParser::isWritable);
     }
 
     public String type() {
@@ -54,14 +54,18 @@ public final class NameParser {
                 type -> type.equals(MetadataStreams.TYPE) || type.equals(SnapshotStreams.TYPE));
     }
 
-    private static boolean hasSubject(String stream) {
+    private static boolean isWritable(String stream) {
         return MetadataStreams.isMetadata(stream) || SnapshotStreams.contains(stream);
     }
 
-    /// {@return the name of a stream, of its metadata, or of its snapshots}
+    /// {@return the name of a stream, or of its metadata}
     public String streamName(String field) {
         return unreservedName(
-                field, "ridgeline.limits.name-bytes", bytesMax, in.size(), NameParser::hasSubject);
+                field,
+                "ridgeline.limits.name-bytes",
+                bytesMax,
+                in.size(),
+                MetadataStreams::isMetadata);
     }
 
     /// {@return a stream id or a type}

@@ -5,6 +5,7 @@ import io.ridgeline.api.v1.GetBoundsRequest;
 import io.ridgeline.api.v1.GetBoundsResponse;
 import io.ridgeline.api.v1.ReadStreamRequest;
 import io.ridgeline.engine.request.MetadataStreams;
+import io.ridgeline.engine.request.SystemNames;
 import io.ridgeline.http.exchange.Exchange;
 import io.ridgeline.http.exchange.Problem;
 import io.ridgeline.runtime.refusal.Refusal;
@@ -22,7 +23,7 @@ public record StreamAddress(String stream, String partitionKey) {
 
     /// {@return the partition key of a stream, unless a request names one}
     public static String defaultKey(String stream) {
-        return MetadataStreams.subjectOf(stream);
+        return SystemNames.subjectOf(stream);
     }
 
     /// {@return the error for a stream that has never had an event}

@@ -188,7 +188,7 @@ public final class AppendRequestParser {
         if (trim != null && (areParts || !read.isEmpty())) {
             throw invalid("trim", "cannot be combined with events, or with other partition keys");
         }
-        SnapshotCheck.requireAppend(read, areParts, erasureNotices != null);
+        SnapshotCheck.requireAppend(read, areParts, erasureNotices != null && firstVersion != null);
         if (erasureNotices != null && !read.isEmpty()) {
             conditions = conditions == null ? new ConditionParser(in, names) : conditions;
             conditions.expectNotices(streamOfState(read), erasureNotices);

@@ -28,19 +28,19 @@ final class SnapshotCheck {
         }
     }
 
-    /// Erasures rely on the condition: no snapshot of erased events can follow their notice.
+    /// The conditions keep a snapshot of deleted events from following their erasure or trim.
     ///
-    /// @throws RefusedException if there is a snapshot that is not alone, or lacks the condition
-    static void requireAppend(List<NewEvent> events, boolean isPart, boolean expectsNotices) {
+    /// @throws RefusedException if there is a snapshot that is not alone, or lacks them
+    static void requireAppend(List<NewEvent> events, boolean isPart, boolean hasConditions) {
         for (NewEvent event : events) {
             boolean isSnapshot = event.type().equals(SnapshotStreams.TYPE);
             if (isSnapshot && (events.size() > 1 || isPart)) {
                 throw RefusedException.invalid(
                         "events", "a snapshot must be the only event of its transaction");
-            } else if (isSnapshot && !expectsNotices) {
+            } else if (isSnapshot && !hasConditions) {
                 throw RefusedException.invalid(
                         "erasure_notices",
-                        "is needed for a snapshot, which could otherwise store erased content again");
+                        "and first_version are needed for a snapshot, which could otherwise store deleted content again");
             }
         }
     }

@@ -8,8 +8,6 @@ import static io.ridgeline.api.v1.Trim.UP_TO_VERSION_FIELD_NUMBER;
 
 import io.ridgeline.api.wire.ProtoReader;
 import io.ridgeline.engine.request.MetadataStreams;
-import io.ridgeline.engine.request.SnapshotStreams;
-import io.ridgeline.engine.request.SystemNames;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.wire.NameParser;
 import io.ridgeline.runtime.wire.Uuids;
@@ -54,8 +52,6 @@ record TrimRequest(UUID id, String stream, long lastVersion, long keepLast, bool
             if (MetadataStreams.isMetadata(stream)) {
                 throw invalid(
                         "metadata cannot have a tombstone of its own; it shares that of its stream");
-            } else if (SnapshotStreams.contains(stream)) {
-                throw invalid("snapshots cannot have a tombstone; delete them with keep_last");
             }
             return new TrimRequest(id, stream, 0, 0, true);
         }
@@ -68,7 +64,7 @@ record TrimRequest(UUID id, String stream, long lastVersion, long keepLast, bool
     Transaction toTransaction(String partitionKey, long nowMicros) {
         StreamKey key =
                 new StreamKey(
-                        partitionKey.isEmpty() ? SystemNames.subjectOf(stream) : partitionKey,
+                        partitionKey.isEmpty() ? MetadataStreams.subjectOf(stream) : partitionKey,
                         stream);
         Trim trim = isTombstone ? Trim.tombstone(key) : new Trim(key, lastVersion, keepLast);
         return trim.toTransaction(id, nowMicros);

@@ -1,5 +1,6 @@
 package io.ridgeline.runtime.group.feed;
 
+import io.ridgeline.engine.request.SnapshotStreams;
 import io.ridgeline.engine.request.SystemNames;
 import io.ridgeline.engine.state.PartitionView;
 import io.ridgeline.engine.state.SkippedEvents;
@@ -14,6 +15,7 @@ import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.Erasure;
 import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.Transaction;
+import io.ridgeline.spi.event.Trim;
 import io.ridgeline.spi.storage.Direction;
 import io.ridgeline.spi.storage.Entry;
 import java.time.Duration;
@@ -238,7 +240,9 @@ public final class NewEventWatcher {
             erasures.incrementAndGet();
             return;
         } else if (transaction.isTrim()) {
-            trimsAndSkips.incrementAndGet();
+            if (!SnapshotStreams.contains(Trim.of(transaction).stream().stream())) {
+                trimsAndSkips.incrementAndGet();
+            }
             return;
         } else if (transaction.types().getFirst().equals(NoticeStreams.TYPE)) {
 

@@ -2,6 +2,7 @@ package io.ridgeline.runtime.read.scan;
 
 import io.ridgeline.engine.lineage.PartitionEnd;
 import io.ridgeline.engine.request.MetadataStreams;
+import io.ridgeline.runtime.access.NoticeStreams;
 import io.ridgeline.runtime.call.CallMemory;
 import io.ridgeline.runtime.read.cursor.EventFilter;
 import io.ridgeline.runtime.read.merge.MergeStart;
@@ -22,6 +23,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// A scan that may have to ask coordinators before it begins: a read for its end, and a
@@ -38,6 +40,7 @@ public final class PendingScan {
     private @Nullable ScanPlan plan;
 
     private boolean isLinearizable;
+    private boolean hasRequestedAncestors;
 
     /// @throws RefusedException if the reader may not see the stream, or memory is short
     public PendingScan(ScanRequest request, ScanContext context) {
@@ -90,11 +93,15 @@ public final class PendingScan {
     /// {@return whether the stream of a read that has begun has metadata}
     public boolean hasMetadata() {
         KeyPartitions ofKey = Objects.requireNonNull(plan).ofKey();
-        return ofKey != null
-                && request.source() instanceof Source.OfStream(StreamKey stream)
+        return ofKey != null && hasEvents(ofKey, MetadataStreams::of);
+    }
+
+    /// {@return whether this reads a stream, and another one that belongs to it has events}
+    private boolean hasEvents(KeyPartitions ofKey, UnaryOperator<String> nameOfOther) {
+        return request.source() instanceof Source.OfStream(StreamKey stream)
                 && ofKey.nextVersion(
                                 new StreamKey(
-                                        stream.partitionKey(), MetadataStreams.of(stream.stream())),
+                                        stream.partitionKey(), nameOfOther.apply(stream.stream())),
                                 readIndexes.of(ofKey.owner()).index())
                         > 0;
     }
@@ -108,7 +115,9 @@ public final class PendingScan {
                     isLinearizable && request.followsChildren()
                             ? withUnplannedChildren(plan)
                             : null;
-            if (parent == null) {
+            if (parent == null && requestErasuresInAncestors(plan, end)) {
+                continue;
+            } else if (parent == null) {
                 return plan;
             }
             ScanPlan next = ScanPlan.of(request, context.partitions());
@@ -118,6 +127,26 @@ public final class PendingScan {
             plan = requestEnds(next, end);
         }
         return null;
+    }
+
+    /// The notice of an erasure is in the newest partition, but its record can be in an ancestor,
+    /// whose replica here may lag. A reader who knows the notice must not get the content.
+    ///
+    /// @return whether it has requested further read indexes
+    private boolean requestErasuresInAncestors(ScanPlan ready, ScanRequest.End end) {
+        KeyPartitions ofKey = ready.ofKey();
+        if (ofKey == null
+                || ofKey.ancestors().isEmpty()
+                || hasRequestedAncestors
+                || !(end.isLinearizable() || end.visible().getPartitionsCount() > 0)
+                || !hasEvents(ofKey, NoticeStreams::of)) {
+            return false;
+        }
+        hasRequestedAncestors = true;
+        for (Partition ancestor : ofKey.ancestors()) {
+            readIndexes.requireLatest(ancestor, null, -1, context.deadlineNanos());
+        }
+        return true;
     }
 
     private ScanPlan requestEnds(ScanPlan next, ScanRequest.End end) {
