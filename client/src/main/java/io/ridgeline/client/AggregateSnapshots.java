@@ -31,6 +31,9 @@ final class AggregateSnapshots<S> {
     /// The kinds of failures that have been logged.
     private final Set<String> logged = ConcurrentHashMap.newKeySet();
 
+    /// Whether the user may not write. Each further attempt would be logged by a node.
+    private volatile boolean isDenied;
+
     AggregateSnapshots(
             RidgelineClient client, String format, SnapshotCodec<S> codec, int intervalEvents) {
         this.client = client;
@@ -81,7 +84,9 @@ final class AggregateSnapshots<S> {
     ///
     /// @param previousVersion that of the state from which this one was built
     void storeIfDue(Source.OneStream subject, long previousVersion, KnownAggregate<S> known) {
-        if ((known.version() + 1) / intervalEvents == (previousVersion + 1) / intervalEvents) {
+        if (isDenied
+                || (known.version() + 1) / intervalEvents
+                        == (previousVersion + 1) / intervalEvents) {
             return;
         }
         try {
@@ -91,7 +96,6 @@ final class AggregateSnapshots<S> {
                             .expectRevision(known.revision())
                             .event(encode(known))
                             .sendAsync()
-                            .thenCompose(stored -> deleteOlder(subject, stored))
                             .whenComplete((done, failure) -> {
                                 if (failure != null) {
                                     warn("store", subject, RidgelineException.translate(failure));
@@ -100,12 +104,6 @@ final class AggregateSnapshots<S> {
         } catch (RuntimeException e) {
             warn("store", subject, e);
         }
-    }
-
-    private CompletableFuture<?> deleteOlder(Source.OneStream subject, AppendResult stored) {
-        return stored.lastVersion() == 0
-                ? CompletableFuture.completedFuture(stored)
-                : client.trim(nameOf(subject)).partitionKey(keyOf(subject)).keepLast(1).sendAsync();
     }
 
     private EventData encode(KnownAggregate<S> known) {
@@ -140,6 +138,7 @@ final class AggregateSnapshots<S> {
             if (known.code() == ErrorCode.VERSION_CONFLICT || known.code() == ErrorCode.CANCELLED) {
                 return;
             }
+            isDenied |= known.code() == ErrorCode.PERMISSION_DENIED && action.equals("store");
             kind = known.code().name();
         }
         if (logged.add(action + kind)) {

@@ -85,7 +85,7 @@ public final class Aggregates<S> {
                     }
                     return (snapshots == null
                                     ? catchUp(source, emptyAt(Revision.NONE))
-                                    : restore(source, snapshots))
+                                    : loadFromSnapshot(source, snapshots))
                             .aggregate();
                 });
     }
@@ -133,7 +133,7 @@ public final class Aggregates<S> {
             seen =
                     snapshots == null
                             ? read(source, emptyAt(Revision.NONE), false)
-                            : restore(source, snapshots);
+                            : loadFromSnapshot(source, snapshots);
         }
         boolean isLatest = false;
         for (int attempt = 1; ; ) {
@@ -188,14 +188,15 @@ public final class Aggregates<S> {
     }
 
     /// {@return the latest state, starting from the stream's snapshot if that is still valid}
-    private KnownAggregate<S> restore(Source.OneStream source, AggregateSnapshots<S> stored) {
+    private KnownAggregate<S> loadFromSnapshot(
+            Source.OneStream source, AggregateSnapshots<S> stored) {
         CompletableFuture<GetBoundsResponse> asked = client.bounds(source);
         KnownAggregate<S> known = stored.find(source).orElseGet(() -> emptyAt(Revision.NONE));
         GetBoundsResponse bounds = RidgelineClient.await(asked);
         // The snapshot can be newer than the bounds, which were asked for at the same time.
         KnownAggregate<S> latest =
                 known.version() < bounds.getNextVersion()
-                        ? at(bounds, source, known)
+                        ? readUpTo(bounds, source, known)
                         : latest(source, known);
         cache.put(source, latest);
         return latest;
@@ -248,11 +249,11 @@ public final class Aggregates<S> {
     /// {@return the state after all acknowledged events} Takes one round trip if that is the known
     /// state.
     private KnownAggregate<S> latest(Source.OneStream source, KnownAggregate<S> known) {
-        return at(RidgelineClient.await(client.bounds(source)), source, known);
+        return readUpTo(RidgelineClient.await(client.bounds(source)), source, known);
     }
 
     /// {@return the state after at least the events within some bounds}
-    private KnownAggregate<S> at(
+    private KnownAggregate<S> readUpTo(
             GetBoundsResponse bounds, Source.OneStream source, KnownAggregate<S> known) {
         long lastVersion = bounds.getNextVersion() - 1;
         Revision revision = known.revision().updated(bounds);
@@ -349,7 +350,7 @@ public final class Aggregates<S> {
         /// Stores the state of long streams in the cluster from time to time, so that a load reads
         /// only the events since then. Snapshots are a cache, and never replace trimmed events: one
         /// is not used after an erasure, a trim or a skip in its stream, or if it cannot be
-        /// decoded. An erasure of any event of the stream erases them.
+        /// decoded. An erasure of any event of the stream erases them, and a trim deletes them.
         ///
         /// They are stored in the background. A failure is logged, and fails no command.
         ///

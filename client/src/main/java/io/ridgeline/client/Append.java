@@ -66,7 +66,7 @@ public final class Append {
         this.streamBytes = Utf8.encode(stream);
         this.firstStream = stream;
         this.firstStreamBytes = streamBytes;
-        this.partitionKey = Slots.keyOfMetadata(stream);
+        this.partitionKey = Slots.keyOfSubject(stream);
     }
 
     /// Sets the partition key, which is the stream by default. All streams of a transaction must
@@ -74,7 +74,7 @@ public final class Append {
     ///
     /// @param key 1 to 512 bytes of UTF-8; empty for the stream
     public Append partitionKey(String key) {
-        partitionKey = key.isEmpty() ? Slots.keyOfMetadata(firstStream) : key;
+        partitionKey = key.isEmpty() ? Slots.keyOfSubject(firstStream) : key;
         return this;
     }
 

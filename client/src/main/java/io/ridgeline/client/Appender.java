@@ -167,7 +167,7 @@ public final class Appender implements AutoCloseable {
                     }
 
                     @Override
-                    void onFailure(Failure failure) {
+                    void onError(Failure failure) {
                         recover(chained, append, rest, failure);
                     }
                 });

@@ -31,10 +31,10 @@ class SentAppend extends PendingAppend {
     @Override
     protected final void onFailed(Failure failure) {
         append.report(sentNanos, failure.code());
-        onFailure(failure);
+        onError(failure);
     }
 
-    void onFailure(Failure failure) {
+    void onError(Failure failure) {
         completeExceptionally(RidgelineException.of(failure));
     }
 

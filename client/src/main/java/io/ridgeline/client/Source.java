@@ -23,7 +23,7 @@ public sealed interface Source {
         String key = partitionKey.equals(stream) ? "" : partitionKey;
         return new OneStream(
                 stream,
-                key.isEmpty() ? Objects.requireNonNullElse(Slots.keyOfMetadata(stream), "") : key);
+                key.isEmpty() ? Objects.requireNonNullElse(Slots.keyOfSubject(stream), "") : key);
     }
 
     /// {@return the events of all streams of a partition key, in the order of their offsets} A

@@ -14,13 +14,21 @@ import io.ridgeline.client.Source;
 import io.ridgeline.client.micrometer.ClientMetrics;
 import io.ridgeline.client.typed.EventTypes;
 import io.ridgeline.client.typed.TypedClient;
+import java.io.File;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.springframework.beans.factory.BeanCreationException;
+import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 import tools.jackson.databind.PropertyNamingStrategies;
@@ -40,7 +48,9 @@ class TypedEventsIT {
                                     RidgelineMetricsAutoConfiguration.class))
                     .withPropertyValues("ridgeline.servers=" + node.servers());
 
-    sealed interface BookEvent {}
+    sealed interface LibraryEvent {}
+
+    sealed interface BookEvent extends LibraryEvent {}
 
     record Lent(String memberName) implements BookEvent {}
 
@@ -72,6 +82,47 @@ class TypedEventsIT {
                 .run(context ->
                         assertThat(lend(context, "two").dataText())
                                 .isEqualTo("{\"member-name\":\"ann\"}"));
+    }
+
+    @Test
+    void onlyTypedEventsNeedJackson() throws Exception {
+        Path output = Files.createTempFile("without-libraries", ".log");
+        String classPath =
+                Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
+                        .filter(jar ->
+                                !jar.matches(
+                                        ".*(jackson|micrometer-core|opentelemetry)[^/]*\\.jar"))
+                        .collect(Collectors.joining(File.pathSeparator));
+        Process process =
+                new ProcessBuilder(
+                                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                                "-XX:TieredStopAtLevel=1",
+                                "-cp",
+                                classPath,
+                                WithoutLibraries.class.getName(),
+                                "--ridgeline.servers=" + node.servers(),
+                                "--ridgeline.correlate=true")
+                        .redirectErrorStream(true)
+                        .redirectOutput(output.toFile())
+                        .start();
+
+        assertThat(process.waitFor()).as(Files.readString(output)).isZero();
+        assertThat(Files.readString(output)).contains("appended", "typed events need Jackson");
+        Files.delete(output);
+    }
+
+    /// An application that has none of the optional libraries.
+    @EnableAutoConfiguration
+    static class WithoutLibraries {
+        public static void main(String[] args) {
+            try (var context = SpringApplication.run(WithoutLibraries.class, args)) {
+                context.getBean(RidgelineClient.class).append("plain").event("T", "{}").send();
+                System.out.println("appended");
+                context.getBean(TypedClient.class);
+            } catch (BeanCreationException e) {
+                System.out.println(e.getMostSpecificCause().getMessage());
+            }
+        }
     }
 
     @Test

@@ -6,7 +6,6 @@ import io.ridgeline.client.GroupMember;
 import io.ridgeline.client.GroupStart;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
-import io.ridgeline.client.typed.EventTypes;
 import io.ridgeline.client.typed.TypedClient;
 import io.ridgeline.client.typed.TypedEvents;
 import java.lang.reflect.InvocationTargetException;
@@ -44,9 +43,8 @@ public final class GroupMethod {
                 HandlerParameters.of(method)
                         .orElseThrow(() ->
                                 invalid("takes " + given + ", " + HandlerParameters.EXPECTED));
-        Class<?> root = parameters.root();
-        if (root != null) {
-            requireEventTypes(root);
+        if (parameters.isTyped()) {
+            requireEventTypes();
         }
         require(
                 method.getReturnType() == void.class,
@@ -71,11 +69,11 @@ public final class GroupMethod {
                 "has %d attempts, expected 1 to %d".formatted(group.attempts(), ATTEMPTS_MAX));
     }
 
-    private void requireEventTypes(Class<?> root) {
+    private void requireEventTypes() {
         try {
-            EventTypes.of(root);
+            parameters.root(sealed -> false);
         } catch (IllegalArgumentException e) {
-            throw invalid("takes events of " + root.getName() + ", but " + e.getMessage());
+            throw invalid("takes " + parameters.event().getName() + ", but " + e.getMessage());
         }
     }
 
@@ -154,10 +152,12 @@ public final class GroupMethod {
                     Thread.currentThread().setContextClassLoader(loader);
                     invoker.invoke(arguments);
                 };
-        Class<?> root = parameters.root();
-        return root == null
-                ? startRecorded(builder, inApplication)
-                : startTyped(builder, typed.get().events(root), inApplication);
+        if (!parameters.isTyped()) {
+            return startRecorded(builder, inApplication);
+        }
+        TypedClient records = typed.get();
+        return startTyped(
+                builder, records.events(parameters.root(records::isDeclared)), inApplication);
     }
 
     private GroupMember startRecorded(Group builder, Invoker invoker) {

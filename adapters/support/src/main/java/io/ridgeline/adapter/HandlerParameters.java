@@ -2,6 +2,7 @@ package io.ridgeline.adapter;
 
 import io.ridgeline.client.Delivery;
 import io.ridgeline.client.RecordedEvent;
+import io.ridgeline.client.typed.EventTypes;
 import java.lang.reflect.Method;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
@@ -9,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The parameters of a handler: an event or a list of them, then the stored form of a single typed
@@ -45,24 +47,52 @@ record HandlerParameters(
     }
 
     private static boolean isTypedEvent(Class<?> type) {
-        return (type.isRecord() || type.isInterface()) && rootOf(type).isSealed();
+        return (type.isRecord() || (type.isInterface() && type.isSealed()))
+                && !sealedAbove(type).isEmpty();
     }
 
     private static boolean take(Class<?> type, List<Type> rest) {
         return !rest.isEmpty() && rest.get(0).equals(type) && rest.remove(type);
     }
 
-    /// {@return the sealed interface with all events that the group may get; null without typed
-    /// events} The handler is called for those that fit its parameter.
-    @Nullable Class<?> root() {
-        return event == RecordedEvent.class ? null : rootOf(event);
+    boolean isTyped() {
+        return event != RecordedEvent.class;
     }
 
-    /// Goes up as long as there is exactly one sealed interface.
-    private static Class<?> rootOf(Class<?> type) {
-        List<Class<?>> sealed =
-                Arrays.stream(type.getInterfaces()).filter(Class::isSealed).toList();
-        return sealed.size() == 1 ? rootOf(sealed.get(0)) : type;
+    /// {@return the sealed interface with all events that the group may get} The handler is called
+    /// for those that fit its parameter. It is the nearest one whose types the application has
+    /// declared, or else the farthest valid one.
+    ///
+    /// @throws IllegalArgumentException if none is valid
+    Class<?> root(Predicate<Class<?>> isDeclared) {
+        List<Class<?>> candidates = sealedAbove(event);
+        return candidates.stream()
+                .filter(isDeclared)
+                .findFirst()
+                .or(() ->
+                        candidates.stream()
+                                .filter(HandlerParameters::isValid)
+                                .reduce((near, far) -> far))
+                .orElseGet(() -> EventTypes.of(candidates.get(0)).root());
+    }
+
+    private static boolean isValid(Class<?> sealed) {
+        try {
+            EventTypes.of(sealed);
+            return true;
+        } catch (IllegalArgumentException e) {
+            return false;
+        }
+    }
+
+    /// {@return a type if it is sealed, and the sealed interfaces that it implements, nearest
+    /// first}
+    private static List<Class<?>> sealedAbove(Class<?> type) {
+        List<Class<?>> all = new ArrayList<>(List.of(type));
+        for (int i = 0; i < all.size(); i++) {
+            Arrays.stream(all.get(i).getInterfaces()).filter(Class::isSealed).forEach(all::add);
+        }
+        return all.stream().filter(Class::isSealed).toList();
     }
 
     /// @param recorded null for a batch

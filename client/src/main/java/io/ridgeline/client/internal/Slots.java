@@ -83,7 +83,7 @@ public final class Slots {
 
     /// {@return the default partition key of the metadata or the snapshots of a stream, which is
     /// that stream; null for other names}
-    public static @Nullable String keyOfMetadata(String stream) {
+    public static @Nullable String keyOfSubject(String stream) {
         if (stream.startsWith(ReservedNames.SNAPSHOT_PREFIX)) {
             return stream.substring(ReservedNames.SNAPSHOT_PREFIX.length());
         }

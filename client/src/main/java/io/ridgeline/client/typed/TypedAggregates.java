@@ -16,10 +16,10 @@ import org.jspecify.annotations.Nullable;
 public final class TypedAggregates<S, E> {
     private final TypedEvents<E> events;
     private final Aggregates<S> aggregates;
-    private final @Nullable String commandId;
+    private final @Nullable CommandId commandId;
 
     private TypedAggregates(
-            TypedEvents<E> events, Aggregates<S> aggregates, @Nullable String commandId) {
+            TypedEvents<E> events, Aggregates<S> aggregates, @Nullable CommandId commandId) {
         this.events = events;
         this.aggregates = aggregates;
         this.commandId = commandId;
@@ -54,6 +54,18 @@ public final class TypedAggregates<S, E> {
     /// @return the new state and events
     public TypedResult<S, E> execute(
             String stream, String partitionKey, Function<S, ? extends List<? extends E>> decide) {
+        return commandId == null
+                ? run(stream, partitionKey, decide)
+                : commandId.runOnce(
+                        events.client(),
+                        stream,
+                        partitionKey,
+                        () -> run(stream, partitionKey, decide),
+                        () -> load(stream, partitionKey).state());
+    }
+
+    private TypedResult<S, E> run(
+            String stream, String partitionKey, Function<S, ? extends List<? extends E>> decide) {
         CommandResult<S> result =
                 aggregates.execute(
                         stream,
@@ -65,12 +77,11 @@ public final class TypedAggregates<S, E> {
 
     /// {@return a view whose events get ids that follow from that of a command} The command can
     /// then be repeated after an [io.ridgeline.client.IndeterminateException] or a restart, and
-    /// takes effect once. A repeat that decides on other events fails with an
-    /// [io.ridgeline.client.EventIdConflictException].
+    /// takes effect once. A repeat succeeds with the latest state, whatever it decides.
     ///
     /// @param id unique among the commands on a stream, such as a request's `Idempotency-Key`
     public TypedAggregates<S, E> withCommandId(String id) {
-        return new TypedAggregates<>(events, aggregates, TypedEvents.requireCommandId(id));
+        return new TypedAggregates<>(events, aggregates, new CommandId(id));
     }
 
     /// Forgets all states, so that the next commands read their streams again.
@@ -95,11 +106,12 @@ public final class TypedAggregates<S, E> {
 
         /// Stores [snapshots][Aggregates.Builder#snapshots] of the state as JSON.
         ///
-        /// @param state its class, whose simple name is a part of the format
+        /// @param state its class, whose name is a part of the format, and must differ between all
+        ///   aggregates of a stream
         /// @param formatVersion raise it whenever the state or the way to build it changes
         public Builder<S, E> snapshots(Class<S> state, int formatVersion) {
             builder.snapshots(
-                    state.getSimpleName() + "/" + formatVersion,
+                    state.getName() + "/" + formatVersion,
                     new SnapshotCodec<>() {
                         @Override
                         public byte[] encode(S value) {

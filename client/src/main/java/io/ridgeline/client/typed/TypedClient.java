@@ -3,9 +3,10 @@ package io.ridgeline.client.typed;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.internal.Libraries;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.Objects;
 
 /// A client whose events are records. Spring Boot and Quarkus provide one as a bean, with the
 /// application's mapper and its beans of [EventTypes]. Thread-safe.
@@ -23,9 +24,11 @@ public final class TypedClient {
 
     private final RidgelineClient client;
     private final JsonMapping json;
-    private final Map<Class<?>, EventTypes<?>> known = new ConcurrentHashMap<>();
+    private final Map<Class<?>, EventTypes<?>> declared;
 
-    private TypedClient(RidgelineClient client, JsonMapping json) {
+    private TypedClient(
+            RidgelineClient client, JsonMapping json, Map<Class<?>, EventTypes<?>> declared) {
+        this.declared = Map.copyOf(declared);
         this.client = client;
         this.json = json;
     }
@@ -45,14 +48,14 @@ public final class TypedClient {
             RidgelineClient client,
             JsonMapping json,
             Collection<? extends EventTypes<?>> declared) {
-        TypedClient typed = new TypedClient(client, json);
+        Map<Class<?>, EventTypes<?>> byRoot = new HashMap<>();
         for (EventTypes<?> types : declared) {
-            if (typed.known.put(types.root(), types) != null) {
+            if (byRoot.put(types.root(), types) != null) {
                 throw new IllegalArgumentException(
                         "there are two EventTypes of " + types.root().getName());
             }
         }
-        return typed;
+        return new TypedClient(client, json, byRoot);
     }
 
     /// {@return a new mapping with Jackson 3, or else with Jackson 2}
@@ -74,7 +77,15 @@ public final class TypedClient {
     /// @throws IllegalArgumentException if [EventTypes#of] refuses it
     @SuppressWarnings("unchecked") // Each is stored under its own interface.
     public <E> TypedEvents<E> events(Class<E> sealed) {
-        return events((EventTypes<E>) known.computeIfAbsent(sealed, EventTypes::of));
+        return events(
+                isDeclared(sealed)
+                        ? (EventTypes<E>) Objects.requireNonNull(declared.get(sealed))
+                        : EventTypes.of(sealed));
+    }
+
+    /// {@return whether this client was given the types of a sealed interface}
+    public boolean isDeclared(Class<?> sealed) {
+        return declared.containsKey(sealed);
     }
 
     /// {@return the events of some types}

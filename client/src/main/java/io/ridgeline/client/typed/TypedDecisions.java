@@ -15,11 +15,17 @@ import org.jspecify.annotations.Nullable;
 /// @param <E> the sealed interface of the events
 public final class TypedDecisions<S, E> {
     private final TypedEvents<E> events;
+    private final String partitionKey;
     private final Decisions<S> decisions;
-    private final @Nullable String commandId;
+    private final @Nullable CommandId commandId;
 
-    TypedDecisions(TypedEvents<E> events, Decisions<S> decisions, @Nullable String commandId) {
+    TypedDecisions(
+            TypedEvents<E> events,
+            String partitionKey,
+            Decisions<S> decisions,
+            @Nullable CommandId commandId) {
         this.events = events;
+        this.partitionKey = partitionKey;
         this.decisions = decisions;
         this.commandId = commandId;
     }
@@ -38,6 +44,18 @@ public final class TypedDecisions<S, E> {
     /// @return the new state and events
     public TypedResult<S, E> execute(
             Query query, String stream, Function<S, ? extends List<? extends E>> decide) {
+        return commandId == null
+                ? run(query, stream, decide)
+                : commandId.runOnce(
+                        events.client(),
+                        stream,
+                        partitionKey,
+                        () -> run(query, stream, decide),
+                        () -> load(query));
+    }
+
+    private TypedResult<S, E> run(
+            Query query, String stream, Function<S, ? extends List<? extends E>> decide) {
         DecisionResult<S> result =
                 decisions.execute(
                         query,
@@ -49,16 +67,16 @@ public final class TypedDecisions<S, E> {
 
     /// {@return a view whose events get ids that follow from that of a command} The command can
     /// then be repeated after an [io.ridgeline.client.IndeterminateException] or a restart, and
-    /// takes effect once. A repeat that decides on other events fails with an
-    /// [io.ridgeline.client.EventIdConflictException].
+    /// takes effect once. A repeat succeeds with the latest state, whatever it decides.
     ///
     /// @param id unique among the commands on a stream, such as a request's `Idempotency-Key`
     public TypedDecisions<S, E> withCommandId(String id) {
-        return new TypedDecisions<>(events, decisions, TypedEvents.requireCommandId(id));
+        return new TypedDecisions<>(events, partitionKey, decisions, new CommandId(id));
     }
 
     /// {@return a copy with another [limit of attempts][Decisions#withAttemptsMax]}
     public TypedDecisions<S, E> withAttemptsMax(int count) {
-        return new TypedDecisions<>(events, decisions.withAttemptsMax(count), commandId);
+        return new TypedDecisions<>(
+                events, partitionKey, decisions.withAttemptsMax(count), commandId);
     }
 }

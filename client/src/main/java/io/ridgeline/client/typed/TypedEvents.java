@@ -10,11 +10,9 @@ import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Tag;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -57,7 +55,10 @@ public final class TypedEvents<E> {
     public <S> TypedDecisions<S, E> decisions(
             String partitionKey, S initial, BiFunction<S, E, S> evolve) {
         return new TypedDecisions<>(
-                this, client.key(partitionKey).decisions(initial, decoding(evolve)), null);
+                this,
+                partitionKey,
+                client.key(partitionKey).decisions(initial, decoding(evolve)),
+                null);
     }
 
     private <S> BiFunction<S, RecordedEvent, S> decoding(BiFunction<S, E, S> evolve) {
@@ -129,27 +130,18 @@ public final class TypedEvents<E> {
         return Correlation.addTo(encoded);
     }
 
-    /// All requests that lack an id would otherwise count as one command.
-    static String requireCommandId(String id) {
-        if (id.isBlank()) {
-            throw new IllegalArgumentException("the id of a command is blank");
-        }
-        return id;
+    RidgelineClient client() {
+        return client;
     }
 
-    /// @param commandId from which the ids are derived; null for new ids
-    List<EventData> encodeAll(String stream, @Nullable String commandId, List<? extends E> events) {
+    /// @param command from which the ids are derived; null for new ids
+    List<EventData> encodeAll(
+            String stream, @Nullable CommandId command, List<? extends E> events) {
         List<EventData> encoded = new ArrayList<>(events.size());
         for (E event : events) {
-            // Stored ids depend on this text. The name of a stream has no line break.
-            String name = encoded.size() + "\n" + stream + "\n" + commandId;
+            EventData next = encode(event);
             encoded.add(
-                    commandId == null
-                            ? encode(event)
-                            : encode(event)
-                                    .withId(
-                                            UUID.nameUUIDFromBytes(
-                                                    name.getBytes(StandardCharsets.UTF_8))));
+                    command == null ? next : next.withId(command.eventId(stream, encoded.size())));
         }
         return encoded;
     }

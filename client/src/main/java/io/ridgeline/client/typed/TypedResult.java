@@ -11,8 +11,9 @@ import java.util.Optional;
 /// @param <E> the sealed interface of the events
 /// @param state the state after the command
 /// @param events the events that the command has appended. There are none if it decided on none,
-///   and may be none if the append is a [duplicate][AppendResult#isDuplicate]
-/// @param append the result of the append; empty if the command decided on no events
+///   and may be none if it repeats a command with the same id
+/// @param append the result of the append; empty if the command has appended nothing, and knows no
+///   result of an earlier attempt
 public record TypedResult<S, E>(S state, List<E> events, Optional<AppendResult> append) {
     /// Copies the list.
     public TypedResult {

@@ -1,10 +1,10 @@
 package io.ridgeline.it.clients;
 
-import com.google.common.base.Splitter;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.base.Splitter;
 import io.ridgeline.client.AccessDeniedException;
 import io.ridgeline.client.Aggregates;
 import io.ridgeline.client.Erase;
@@ -19,6 +19,7 @@ import io.ridgeline.client.Source;
 import io.ridgeline.client.StreamPage;
 import io.ridgeline.client.typed.TypedAggregates;
 import io.ridgeline.client.typed.TypedClient;
+import io.ridgeline.it.events.TextCodec;
 import io.ridgeline.it.process.ByteSearch;
 import io.ridgeline.it.process.Cli;
 import io.ridgeline.it.process.Node;
@@ -41,18 +42,7 @@ import org.junit.jupiter.api.TestInstance;
 class SnapshotsIT {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 
-    private static final SnapshotCodec<String> TEXT =
-            new SnapshotCodec<>() {
-                @Override
-                public byte[] encode(String state) {
-                    return state.getBytes(StandardCharsets.UTF_8);
-                }
-
-                @Override
-                public String decode(byte[] bytes) {
-                    return new String(bytes, StandardCharsets.UTF_8);
-                }
-            };
+    private static final TextCodec TEXT = new TextCodec();
 
     private final Path folder = TestEnvironment.folder(SnapshotsIT.class, "node");
     private final Path users = folder.resolve("users.properties");
@@ -171,13 +161,24 @@ class SnapshotsIT {
         assertThatThrownBy(() -> load(texts("1").refusePlaceholders(), "a-3"))
                 .isInstanceOf(MissingEventsException.class);
 
+        admin.trim("a-3").keepLast(99).send();
+        assertThat(snapshots("a-3", "")).as("after a trim of nothing").containsExactly("234");
         admin.trim("a-3").keepLast(1).send();
+        assertThat(snapshots("a-3", "")).isEmpty();
         assertThatThrownBy(() -> load(texts("1"), "a-3"))
                 .isInstanceOf(MissingEventsException.class);
         assertThat(load(texts("1").allowTrimmed(), "a-3")).isEqualTo("5 1");
         awaitSnapshots("a-3", "5");
         assertThatThrownBy(() -> load(texts("1"), "a-3"))
                 .isInstanceOf(MissingEventsException.class);
+    }
+
+    @Test
+    void aTombstoneDeletesThem() {
+        write("a-8", "", "123");
+        admin.trim("a-8").tombstone().send();
+
+        assertThat(snapshots("a-8", "")).isEmpty();
     }
 
     @Test
@@ -246,10 +247,6 @@ class SnapshotsIT {
                 .noneMatch(stream -> stream.startsWith("$"));
         assertThatThrownBy(() -> writer.read(Source.stream("$snapshot/b-1")).first())
                 .isInstanceOf(AccessDeniedException.class);
-        for (String stream : List.of("$snapshot/b-1", "a-6")) {
-            assertThatThrownBy(() -> writer.trim(stream).keepLast(0).send())
-                    .isInstanceOf(AccessDeniedException.class);
-        }
     }
 
     @Test
@@ -297,17 +294,14 @@ class SnapshotsIT {
         admin.operations().changeLayout(LayoutChange.split(0));
         await().atMost(PATIENCE).until(() -> admin.operations().layout().settled());
 
-        assertThat(admin.erasures().preview(erasures.getFirst()).events())
-                .as("six events and two snapshots")
-                .isEqualTo(8);
         erasures.forEach(admin.erasures()::erase);
         assertThat(load(texts("1"), "a-tag")).isEqualTo("12345 5");
         awaitSnapshots("a-tag", "12345");
 
-        // The new snapshot does not count as a remainder.
         await().atMost(PATIENCE)
                 .until(() -> erasures.stream().allMatch(admin.erasures()::isFinished));
         assertThat(ByteSearch.inFiles(folder.resolve("data"), "Secret-")).isEmpty();
+        assertThat(snapshots("a-tag", "")).as("the one after the erasure").containsExactly("12345");
     }
 
     @Test

@@ -11,7 +11,6 @@ import io.opentelemetry.api.trace.SpanContext;
 import io.opentelemetry.api.trace.TraceFlags;
 import io.opentelemetry.api.trace.TraceState;
 import io.ridgeline.client.Correlation;
-import io.ridgeline.client.EventIdConflictException;
 import io.ridgeline.client.Expect;
 import io.ridgeline.client.GroupMember;
 import io.ridgeline.client.Position;
@@ -34,9 +33,12 @@ import io.ridgeline.it.process.Node;
 import io.ridgeline.it.process.TestEnvironment;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -220,9 +222,52 @@ class TypedEventsIT {
         assertThat(read("r"))
                 .extracting(it -> it.id() + " " + Correlation.traceparent(it).orElseThrow())
                 .containsExactly("e8af29b0-86f9-3a51-85ea-bff7687d8520 " + traceparent('1'));
-        assertThatThrownBy(
-                        () -> counts.withCommandId("1").execute("r", _ -> List.of(new Welcomed(2))))
-                .isInstanceOf(EventIdConflictException.class);
+    }
+
+    @Test
+    void aRepeatedCommandSucceedsWhateverItDecides() {
+        Function<Integer, List<Event>> refuse =
+                _ -> {
+                    throw new IllegalStateException("done already");
+                };
+        counts.withCommandId("1").execute("once", _ -> List.of(new Welcomed(1)));
+
+        assertThat(
+                        List.of(
+                                counts.withCommandId("1")
+                                        .execute("once", _ -> List.of(new Welcomed(2))),
+                                counts.withCommandId("1").execute("once", refuse),
+                                seats("once")
+                                        .withCommandId("1")
+                                        .execute(Query.all(), "once", refuse)))
+                .containsOnly(new TypedResult<>(1, List.of(), Optional.empty()));
+        assertThatThrownBy(() -> counts.withCommandId("2").execute("once", refuse))
+                .hasMessage("done already");
+    }
+
+    /// The part with only a condition is prepared first for one of the two orders of keys.
+    @Test
+    void aTransactionOverSeveralKeysIsARepeatInAnotherTrace() {
+        for (List<String> keys : List.of(List.of("k1", "k2"), List.of("k4", "k3"))) {
+            UUID id = UUID.randomUUID();
+            Supplier<Boolean> isDuplicate =
+                    () ->
+                            client.appendAcross(
+                                            client.append(keys.getFirst())
+                                                    .expect(Expect.noStream()),
+                                            client.append(keys.getLast())
+                                                    .event(
+                                                            events.encode(new Welcomed(1))
+                                                                    .withId(id)))
+                                    .send()
+                                    .parts()
+                                    .getFirst()
+                                    .isDuplicate();
+            assertThat(inTrace('4', isDuplicate)).isFalse();
+            client.append(keys.getFirst()).event("T", "{}").send();
+
+            assertThat(List.of(inTrace('5', isDuplicate), isDuplicate.get())).containsOnly(true);
+        }
     }
 
     @Test

@@ -29,6 +29,7 @@ import io.ridgeline.client.RidgelineException;
 import io.ridgeline.client.Source;
 import io.ridgeline.client.Subscription;
 import io.ridgeline.client.VersionConflictException;
+import io.ridgeline.it.events.TextCodec;
 import io.ridgeline.it.process.ByteSearch;
 import io.ridgeline.it.process.Cli;
 import io.ridgeline.it.process.LocalCluster;
@@ -181,6 +182,14 @@ class ErasureIT {
             assertThatThrownBy(() -> client.appendAcross(person, conflicting).send())
                     .isInstanceOf(VersionConflictException.class);
         }
+        client.aggregates("", (text, event) -> text + event.dataText())
+                .snapshots("text", new TextCodec())
+                .snapshotEvery(1)
+                .build()
+                .load("orders");
+        until(() ->
+                assertThat(read(Source.stream("$snapshot/orders")))
+                        .anyMatch(snapshot -> snapshot.dataText().contains("SECRET")));
         List<String> others = publicEvents();
         cli().json("backup", "create", path("backups"), "--timeout", "60s");
         until(() ->

@@ -16,10 +16,10 @@ import io.ridgeline.client.Query;
 import io.ridgeline.client.Read;
 import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RidgelineClient;
-import io.ridgeline.client.SnapshotCodec;
 import io.ridgeline.client.Source;
 import io.ridgeline.client.StreamPage;
 import io.ridgeline.client.Tag;
+import io.ridgeline.it.events.TextCodec;
 import io.ridgeline.it.process.Cli;
 import io.ridgeline.it.process.Node;
 import java.io.IOException;
@@ -276,20 +276,8 @@ class StoredDataIT {
     }
 
     private static boolean storesSnapshots(RidgelineClient client) {
-        SnapshotCodec<Integer> codec =
-                new SnapshotCodec<>() {
-                    @Override
-                    public byte[] encode(Integer state) {
-                        return new byte[] {state.byteValue()};
-                    }
-
-                    @Override
-                    public Integer decode(byte[] bytes) {
-                        return (int) bytes[0];
-                    }
-                };
-        client.aggregates(0, (count, _) -> count + 1)
-                .snapshots("count", codec)
+        client.aggregates("", (text, event) -> text + event.dataText())
+                .snapshots("text", new TextCodec())
                 .snapshotEvery(1)
                 .build()
                 .execute("counted", _ -> List.of(EventData.json("Counted", "{}")));
