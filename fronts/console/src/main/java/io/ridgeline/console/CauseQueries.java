@@ -73,7 +73,7 @@ final class CauseQueries {
         }
     }
 
-    /// {@return a step of an [EventScan] for the events that those with the given `ids` have
+    /// {@return a [ScanStep] for the events that those with the given `ids` have
     /// caused, directly or not} One pass finds all, since effects follow their causes in the
     /// cluster order.
     static JsonFields effects(RidgelineClient client, Parameters parameters, EventDecoder decoder) {
@@ -85,7 +85,7 @@ final class CauseQueries {
                                     new IllegalArgumentException(
                                             "ids has '%s'; enter whole UUIDs".formatted(id))));
         }
-        return EventScan.forward(
+        return ScanStep.forward(
                 client.read(Source.all()).afterOrdinal(parameters.ordinal("after")),
                 event -> {
                     Optional<UUID> cause =

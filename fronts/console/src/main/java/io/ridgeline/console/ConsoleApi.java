@@ -90,7 +90,7 @@ final class ConsoleApi {
                 case "search" -> call.start(scans, parameters, TextSearch::step);
                 case "recent" -> call.start(scans, parameters, StreamQueries::recent);
                 case "progress" ->
-                        call.start(otherQueries, client -> GroupProgress.of(client, parameters));
+                        call.start(otherQueries, client -> DeliveryStates.of(client, parameters));
                 case "stream" ->
                         call.start(
                                 otherQueries, client -> StreamQueries.details(client, parameters));

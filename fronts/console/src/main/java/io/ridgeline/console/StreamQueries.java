@@ -21,12 +21,12 @@ final class StreamQueries {
 
     private StreamQueries() {}
 
-    /// {@return a step of an [EventScan] for the newest event of each stream} Later steps can
+    /// {@return a [ScanStep] for the newest event of each stream} Later steps can
     /// repeat a stream.
     static JsonFields recent(RidgelineClient client, Parameters parameters, EventDecoder decoder) {
         EventSelection all = new EventSelection(Source.all(), parameters.text("prefix"), "", null);
         Set<List<String>> seen = new HashSet<>();
-        return EventScan.backward(
+        return ScanStep.backward(
                 all.newestFirst(client, parameters),
                 all.source(),
                 event ->

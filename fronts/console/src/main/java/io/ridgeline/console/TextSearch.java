@@ -31,13 +31,13 @@ final class TextSearch {
         this.decoder = decoder;
     }
 
-    /// {@return a step of an [EventScan], with the number of events that were searched `undecoded`}
+    /// {@return a [ScanStep], with the number of events that were searched `undecoded`}
     static JsonFields step(RidgelineClient client, Parameters parameters, EventDecoder decoder) {
         TextSearch search = new TextSearch(parameters.text("text"), decoder);
         EventSelection selection = EventSelection.of(parameters);
         Instant until = parameters.time("until");
         JsonFields step =
-                EventScan.backward(
+                ScanStep.backward(
                         selection.newestFirst(client, parameters),
                         selection.source(),
                         event ->

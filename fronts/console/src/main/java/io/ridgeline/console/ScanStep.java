@@ -19,13 +19,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The answer has the `items` that were found, the number of events `scanned`, the time that it has
 /// `reached`, and `next` with the parameters of the next step, unless the events are at their end.
-final class EventScan {
+final class ScanStep {
     private static final int ITEMS_MAX = 50;
     private static final int EVENTS_MAX = 10_000;
     private static final long BYTES_MAX = 32 << 20;
     private static final long NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
-    private EventScan() {}
+    private ScanStep() {}
 
     /// Scans the events of a selection, newest first.
     ///

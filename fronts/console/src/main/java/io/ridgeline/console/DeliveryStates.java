@@ -15,7 +15,7 @@ import java.util.List;
 
 /// Tells how far each consumer group has got with one event. Groups keep no record of single
 /// events, so this follows from their checkpoints and their parked streams.
-final class GroupProgress {
+final class DeliveryStates {
     private static final int GROUPS_MAX = 200;
     private static final int PARKED_PER_PAGE = 1_000;
     private static final int PARKED_PAGES_MAX = 20;
@@ -38,15 +38,15 @@ final class GroupProgress {
     private final RecordedEvent event;
     private int pagesLeft = PARKED_PAGES_MAX;
 
-    private GroupProgress(Groups groups, RecordedEvent event) {
+    private DeliveryStates(Groups groups, RecordedEvent event) {
         this.groups = groups;
         this.event = event;
     }
 
     /// {@return the groups that select an event, and their number}
     static JsonFields of(RidgelineClient client, Parameters parameters) {
-        GroupProgress progress =
-                new GroupProgress(client.groups(), EventQueries.find(client, parameters));
+        DeliveryStates progress =
+                new DeliveryStates(client.groups(), EventQueries.find(client, parameters));
         List<GroupStatus> selecting =
                 client.groups().list().stream().filter(progress::maySelect).toList();
         List<JsonFields> items = new ArrayList<>();
