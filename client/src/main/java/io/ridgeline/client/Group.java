@@ -235,13 +235,27 @@ public final class Group {
     ///
     /// @throws RidgelineException if it exists with another mode, source or filter
     public GroupChange create() {
+        return create(create.build(), NodeSelector.any(feeds.nodes(), false));
+    }
+
+    /// Like [#create()], but never accepts or changes an existing group. Of several concurrent
+    /// calls, at most one succeeds. After [Outcome#UNKNOWN], a repeat is refused if the first call
+    /// has created the group.
+    ///
+    /// @throws RidgelineException with [ErrorCode#COMMAND_REFUSED] if a group has this name
+    public GroupChange createNew() {
+        return create(
+                create.clone().setExpectExisting(false).build(), NodeSelector.once(feeds.nodes()));
+    }
+
+    private GroupChange create(CreateGroupRequest request, NodeSelector selector) {
         return new GroupChange(
                 RidgelineClient.await(
                         feeds.unaryCalls()
                                 .command(
                                         ConsumerGroupsGrpc.getCreateGroupMethod(),
-                                        create.build(),
-                                        NodeSelector.any(feeds.nodes(), false))));
+                                        request,
+                                        selector)));
     }
 
     /// Joins the group, and handles events on threads of its own until the member is closed. Blocks

@@ -35,22 +35,33 @@ public final class Retention {
 
     /// {@return the rules to which the user has access, sorted by prefix}
     public List<RetentionRule> list() {
-        return state().getRulesList().stream()
+        return list("");
+    }
+
+    /// {@return the rules that cover a stream, sorted by prefix} They include those that are wider
+    /// than the user's own streams. The stream follows the last one that is not [from
+    /// metadata][RetentionRule#isFromMetadata].
+    ///
+    /// @param stream a name to which the user has access; empty for the result of [#list()]
+    public List<RetentionRule> list(String stream) {
+        return state(stream).getRulesList().stream()
                 .map(each -> new RetentionRule(each.getRule()))
                 .toList();
     }
 
-    private ListRetentionRulesResponse state() {
+    private ListRetentionRulesResponse state(String stream) {
         return RidgelineClient.await(
                 calls.askAny(
                         RetentionGrpc.getListRetentionRulesMethod(),
-                        ListRetentionRulesRequest.getDefaultInstance()));
+                        ListRetentionRulesRequest.newBuilder()
+                                .setStream(Utf8.checked(stream))
+                                .build()));
     }
 
     /// {@return the reasons, for people, why retention is paused or distrusts the clock; empty if
     /// it runs} They last until [#resume].
     public List<String> doubts() {
-        return List.copyOf(state().getDoubtsList());
+        return List.copyOf(state("").getDoubtsList());
     }
 
     /// Confirms the rules, the metadata, the groups and the time as they are, after a restore, a

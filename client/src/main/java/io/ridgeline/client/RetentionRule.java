@@ -94,6 +94,13 @@ public final class RetentionRule {
         return message.getIgnoreGroups();
     }
 
+    /// {@return whether it stands for the limits in a stream's metadata from before log version 7}
+    /// It then applies only to the stream whose partition key is its name, and later metadata can
+    /// loosen it.
+    public boolean isFromMetadata() {
+        return message.getFromMetadata();
+    }
+
     io.ridgeline.api.v1.RetentionRule toMessage() {
         return message;
     }
