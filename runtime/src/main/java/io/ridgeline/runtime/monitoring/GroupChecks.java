@@ -118,10 +118,13 @@ record GroupChecks(Duration patience) {
                                 group.getName(),
                                 "group " + group.getName() + " " + description.apply(group)));
         if (worstFirst.size() > NAMED_MAX) {
-            findings.add(
+            // The commands of the next step need a name: that of the worst group without a finding.
+            String next = worstFirst.get(NAMED_MAX).getName();
+            findings.addForGroup(
                     code,
-                    "this affects %d groups in all; see 'ridgeline group list'"
-                            .formatted(worstFirst.size()));
+                    next,
+                    "this affects %d groups in all, of which %s is the next; see 'ridgeline group list'"
+                            .formatted(worstFirst.size(), next));
         }
     }
 }

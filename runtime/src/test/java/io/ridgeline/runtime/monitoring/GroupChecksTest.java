@@ -87,6 +87,24 @@ class GroupChecksTest {
     }
 
     @Test
+    void theFindingThatCountsTheOtherGroupsHasCommandsForOneOfThem() {
+        HealthFindings findings = new HealthFindings("a");
+        new GroupChecks(Duration.ofMinutes(1))
+                .check(
+                        IntStream.rangeClosed(1, 11)
+                                .mapToObj(i ->
+                                        group(GroupState.GROUP_STATE_RUNNING)
+                                                .setName("g" + i)
+                                                .setParkedStreams(i)
+                                                .build())
+                                .toList(),
+                        findings);
+        assertThat(findings.toList().getLast().getNextStep())
+                .contains("'ridgeline group parked g1'")
+                .doesNotContain("NAME");
+    }
+
+    @Test
     void onlyTheWorstGroupsAreNamed() {
         assertThat(
                         findings(
@@ -99,6 +117,6 @@ class GroupChecksTest {
                 .hasSize(11)
                 .startsWith("GROUP_STREAMS_PARKED: group g2000 has 2000 parked streams")
                 .endsWith(
-                        "GROUP_STREAMS_PARKED: this affects 2000 groups in all; see 'ridgeline group list'");
+                        "GROUP_STREAMS_PARKED: this affects 2000 groups in all, of which g1990 is the next; see 'ridgeline group list'");
     }
 }
