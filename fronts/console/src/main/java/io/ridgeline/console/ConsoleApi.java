@@ -68,7 +68,7 @@ final class ConsoleApi {
                             : new Credentials("", null);
             User user = authenticate(credentials, request);
             Parameters parameters = Parameters.parse(context.body().buffer());
-            Call call = new Call(credentials, request);
+            Call call = new Call(credentials, context);
             Semaphore queries = user.has(Permission.OPERATE) ? operatorQueries : otherQueries;
             switch (name) {
                 case "session" -> response.end(session(user).toString());
@@ -202,24 +202,29 @@ final class ConsoleApi {
         private static final long SEND_TIMEOUT_SECONDS = 30;
 
         private final Credentials credentials;
+        private final RoutingContext context;
         private final HttpServerRequest request;
 
-        Call(Credentials credentials, HttpServerRequest request) {
+        Call(Credentials credentials, RoutingContext context) {
             this.credentials = credentials;
-            this.request = request;
+            this.context = context;
+            request = context.request();
         }
 
+        /// Starts a query that ends when the browser leaves, since its read can wait for long.
         void start(Semaphore permits, Parameters parameters, EventQuery query) {
-            start(permits, client -> query.answer(client, parameters, decoder(client)));
+            Disconnects.interrupt(
+                    start(permits, client -> query.answer(client, parameters, decoder(client))),
+                    context);
         }
 
-        void start(Semaphore permits, Function<RidgelineClient, JsonFields> answer) {
+        Thread start(Semaphore permits, Function<RidgelineClient, JsonFields> answer) {
             if (!permits.tryAcquire()) {
                 throw new ConsoleError(
                         ErrorCode.OVERLOADED,
                         "the console is serving too many such requests; try again, or open that of another node");
             }
-            Thread.ofVirtual()
+            return Thread.ofVirtual()
                     .name("ridgeline-console")
                     .start(() -> {
                         try {

@@ -8,6 +8,8 @@ import io.ridgeline.client.Source;
 import io.ridgeline.client.SubscriptionBuilder;
 import io.ridgeline.client.Tag;
 import java.time.Instant;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// The events that a user has asked for.
@@ -16,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 /// @param type empty for all types
 /// @param tag null for events with any tags
 record EventSelection(Source source, String streamPrefix, String type, @Nullable Tag tag) {
+    /// The beginning of a stream's name by which the nodes index it.
+    private static final Pattern CATEGORY = Pattern.compile("[^-/:]{0,99}[-/:]");
+
     static EventSelection of(Parameters parameters) {
         return new EventSelection(
                 source(parameters),
@@ -46,6 +51,23 @@ record EventSelection(Source source, String streamPrefix, String type, @Nullable
                     "the tag is '%s'; enter it as key=value".formatted(text));
         }
         return new Tag(text.substring(0, separator), text.substring(separator + 1));
+    }
+
+    /// {@return a selection of at least these events, which a node finds without passing over
+    /// others}
+    EventSelection indexed() {
+        if (source instanceof Source.OneStream) {
+            return new EventSelection(source, "", "", null);
+        }
+        Matcher category = CATEGORY.matcher(streamPrefix);
+        return new EventSelection(source, category.lookingAt() ? category.group() : "", type, tag);
+    }
+
+    /// {@return whether an event of the source is selected}
+    boolean matches(RecordedEvent event) {
+        return event.stream().startsWith(streamPrefix)
+                && (type.isEmpty() || type.equals(event.type()))
+                && (tag == null || event.tags().contains(tag));
     }
 
     /// {@return a read of the selected events}

@@ -4,6 +4,7 @@ import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.client.EventIterator;
 import io.ridgeline.client.Read;
 import io.ridgeline.client.RecordedEvent;
+import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
 import io.ridgeline.spi.storage.Condition;
 import java.time.Instant;
@@ -17,10 +18,16 @@ import org.jspecify.annotations.Nullable;
 /// One step of a search that no index answers. The page requests step after step, so a scan ends as
 /// soon as the page stops asking, and the node keeps nothing in between.
 ///
+/// The limits are checked between events. A node that filters the read sends none until the next
+/// match, so the step applies those criteria itself that have no index. Only a user's limit to some
+/// streams stays with the node; [Disconnects] ends such a wait.
+///
 /// The answer has the `items` that were found, the number of events `scanned`, the time that it has
 /// `reached`, and `next` with the parameters of the next step, unless the events are at their end.
 final class ScanStep {
-    private static final int ITEMS_MAX = 50;
+    /// The usual number of items that ends a step.
+    static final int ITEMS = 50;
+
     private static final int EVENTS_MAX = 10_000;
     private static final long BYTES_MAX = 32 << 20;
     private static final long NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
@@ -31,21 +38,31 @@ final class ScanStep {
     ///
     /// @param match yields the item for an event that is wanted
     static JsonFields backward(
-            Read read, Source source, Function<RecordedEvent, Optional<JsonFields>> match) {
-        return run(read, source, "before", match);
+            RidgelineClient client,
+            EventSelection selection,
+            Parameters parameters,
+            int itemsMax,
+            Function<RecordedEvent, Optional<JsonFields>> match) {
+        return run(
+                selection.indexed().newestFirst(client, parameters),
+                selection.source(),
+                "before",
+                itemsMax,
+                event -> selection.matches(event) ? match.apply(event) : Optional.empty());
     }
 
     /// Scans all events, in the cluster order.
     ///
     /// @param match yields the item for an event that is wanted
     static JsonFields forward(Read read, Function<RecordedEvent, Optional<JsonFields>> match) {
-        return run(read, Source.all(), "after", match);
+        return run(read, Source.all(), "after", ITEMS, match);
     }
 
     private static JsonFields run(
             Read read,
             Source source,
             String ordinalParameter,
+            int itemsMax,
             Function<RecordedEvent, Optional<JsonFields>> match) {
         List<JsonFields> items = new ArrayList<>();
         int scanned = 0;
@@ -57,7 +74,7 @@ final class ScanStep {
             while (next == null && events.hasNext()) {
                 RecordedEvent event = events.next();
                 if (last != null
-                        && (items.size() >= ITEMS_MAX
+                        && (items.size() >= itemsMax
                                 || scanned >= EVENTS_MAX
                                 || bytes >= BYTES_MAX
                                 || System.nanoTime() - startNanos >= NANOS_MAX)) {

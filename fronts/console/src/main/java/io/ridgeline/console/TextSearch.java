@@ -38,13 +38,20 @@ final class TextSearch {
         Instant until = parameters.time("until");
         JsonFields step =
                 ScanStep.backward(
-                        selection.newestFirst(client, parameters),
-                        selection.source(),
+                        client,
+                        selection,
+                        parameters,
+                        ScanStep.ITEMS,
                         event ->
                                 until != null && event.commitTime().orElse(until).isAfter(until)
                                         ? Optional.empty()
                                         : search.find(event));
         return step.put("undecoded", search.undecoded);
+    }
+
+    /// {@return the number of events so far of which only the raw bytes were searched}
+    int undecoded() {
+        return undecoded;
     }
 
     /// {@return the row of an event with its first `match`; empty if it lacks the text}

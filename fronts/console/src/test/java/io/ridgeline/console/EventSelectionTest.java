@@ -17,6 +17,18 @@ class EventSelectionTest {
     }
 
     @Test
+    void aScanLeavesOnlyIndexedCriteriaToTheNode() {
+        Source all = Source.all();
+        assertThat(new EventSelection(all, "acme/orders-4", "T", null).indexed())
+                .isEqualTo(new EventSelection(all, "acme/", "T", null));
+        assertThat(new EventSelection(all, "ord", "", null).indexed())
+                .isEqualTo(new EventSelection(all, "", "", null));
+        Source stream = Source.stream("a-1");
+        assertThat(new EventSelection(stream, "a-", "T", EventSelection.parseTag("k=v")).indexed())
+                .isEqualTo(new EventSelection(stream, "", "", null));
+    }
+
+    @Test
     void withoutParametersAllEventsAreSelected() {
         assertThat(of(Map.of())).isEqualTo(new EventSelection(Source.all(), "", "", null));
     }

@@ -7,7 +7,8 @@ import { errorNotice } from './widgets.js';
 /** @import { Context, Failure } from './types.js' */
 
 const EVENTS_PER_RUN = 1_000_000;
-const ITEMS_PER_RUN = 50;
+const STEPS_PER_RUN = 200;
+export const ITEMS_PER_RUN = 50;
 
 /**
  * @typedef {object} Scan
@@ -57,7 +58,7 @@ export function startScan(name, { parameters, add, itemsMax = 1000 }, { signal, 
     stopper = new AbortController();
     Object.assign(scan, { state: 'running', error: undefined });
     try {
-      while (next && scan.found < wanted && scan.scanned < limit) {
+      for (let steps = 0; next && scan.found < wanted && scan.scanned < limit && steps < STEPS_PER_RUN; steps++) {
         update();
         await step();
       }
@@ -75,6 +76,10 @@ export function startScan(name, { parameters, add, itemsMax = 1000 }, { signal, 
 }
 
 const STATES = { running: 'Searching…', paused: 'Paused.', stopped: 'Stopped.', complete: 'Finished.', full: 'This is all that the page can show.' };
+
+/** @param {number} events */
+export const undecodedNote = (events) =>
+  events ? html`<small>${counted(events, 'event')} could not be decoded; only the raw bytes were searched.</small>` : nothing;
 
 /**
  * Tells how far a scan has looked, with the button that stops or continues it.
@@ -95,7 +100,7 @@ export function scanProgress(scan, noun, direction) {
         ${isRunning ? html`<progress aria-label="Searching"></progress>` : nothing}
         <strong role="status">${STATES[state]}</strong>
         ${counted(found, noun)} in ${counted(scanned, isForward ? 'later event' : 'event')}${extent}.
-        ${undecoded ? html`<small>${counted(undecoded, 'event')} could not be decoded; only the raw bytes were searched.</small>` : nothing}
+        ${undecodedNote(undecoded)}
       </span>
       ${state === 'complete' || state === 'full' ? nothing : html`
         <button @click=${isRunning ? scan.stop : scan.run}>${isRunning ? 'Stop' : 'Continue'}</button>`}

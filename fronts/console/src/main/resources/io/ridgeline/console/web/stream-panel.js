@@ -5,15 +5,17 @@ import { content } from './content.js';
 import { count, counted } from './format.js';
 import { badge, errorNotice, facts, link, placeholder } from './widgets.js';
 
-/** @import { Content, Context, Loaded, Session } from './types.js' */
-/** @typedef {{prefix: string, isWholeName: boolean, maxAgeSeconds: number | null, maxCount: number | null, ignoresGroups: boolean}} Rule */
+/** @import { Content, Context, Loaded } from './types.js' */
+/** @typedef {{maxAgeSeconds: number | null, maxCount: number | null}} Limits */
+/** @typedef {Limits & {prefix: string, isWholeName: boolean, ignoresGroups: boolean}} Rule */
 /**
  * @typedef {object} Details
  * @property {number} firstVersion
  * @property {number} lastVersion
  * @property {boolean} isDeleted
- * @property {{version: number, isEnforced: boolean, data: Content} | null} metadata
- * @property {Rule | null} rule
+ * @property {{version: number, enforced: Limits | null, data: Content} | null} metadata
+ * @property {Rule | null} rule that of an operator
+ * @property {Rule | null} metadataRule stands for limits in metadata from before log version 7
  * @property {string[]} doubts the reasons why retention is paused
  */
 
@@ -32,35 +34,39 @@ export function streamPanel(context) {
         ${session.mayWrite && found.answer?.isDeleted === false ? html`<a class="button" href=${link('append', { stream, key })}>Append…</a>` : nothing}
       </div>
       ${errorNotice(found.error)}
-      ${found.answer ? details(found.answer, session) : nothing}
+      ${found.answer ? details(found.answer) : nothing}
       ${found.answer || found.error ? nothing : placeholder('Loading…')}
     </aside>`;
 }
 
-/**
- * @param {Details} details
- * @param {Session} session
- */
-function details({ firstVersion, lastVersion, metadata, rule, doubts }, session) {
+/** @param {Details} details */
+function details({ firstVersion, lastVersion, metadata, rule, metadataRule, doubts }) {
   const events = Math.max(0, lastVersion + 1 - firstVersion);
-  const noRule = session.prefixes.length ? 'No rule within your prefixes covers it. You cannot see wider rules.' : 'No rule covers it.';
   return html`
     ${facts([['Events', count(events)], ['Versions', events ? `${firstVersion} to ${lastVersion}` : '–']])}
     ${firstVersion ? html`<p><small>${counted(firstVersion, 'older event is', 'older events are')} deleted.</small></p>` : nothing}
     <h3>Retention</h3>
-    <p>${rule ? describe(rule) : noRule}</p>
-    ${metadata ? html`<p>${ownLimits(metadata, rule)}</p>` : nothing}
+    <p>${rule ? describe(rule) : `No rule ${metadataRule ? 'of an operator ' : ''}covers it.`}</p>
+    ${metadata || metadataRule ? html`<p>${ownLimits(metadata?.enforced, rule, metadataRule)}</p>` : nothing}
     ${doubts.map((text) => html`<p class="notice warning">Retention is in doubt: ${text}.</p>`)}
     ${metadata ? content('Metadata', metadata.data) : html`<h3>Metadata</h3><p>None.</p>`}`;
 }
 
 /** @param {Rule} rule */
-function describe({ prefix, isWholeName, maxAgeSeconds, maxCount, ignoresGroups }) {
-  const streams = isWholeName ? 'this name' : html`<code>${prefix}*</code>`;
-  const limits = [maxCount && `the newest ${counted(maxCount, 'event')}`, maxAgeSeconds && `${maxCount ? '' : 'events '}for ${age(maxAgeSeconds)}`];
-  return html`The rule for ${streams} keeps ${limits.filter(Boolean).join(', ') || 'all events'}.
-    ${ignoresGroups ? 'It does not wait for consumer groups.' : nothing}`;
+function describe(rule) {
+  const streams = rule.isWholeName ? 'this name' : html`<code>${rule.prefix}*</code>`;
+  return html`The rule for ${streams} keeps ${kept(rule)}.
+    ${rule.ignoresGroups ? 'It does not wait for consumer groups.' : nothing}`;
 }
+
+/** @param {Limits} limits */
+function kept({ maxAgeSeconds, maxCount }) {
+  const limits = [maxCount && `the newest ${counted(maxCount, 'event')}`, maxAgeSeconds && `${maxCount ? '' : 'events '}for ${age(maxAgeSeconds)}`];
+  return limits.filter(Boolean).join(', ') || 'all events';
+}
+
+/** @param {Limits} limits */
+const keepsAll = ({ maxAgeSeconds, maxCount }) => !maxAgeSeconds && !maxCount;
 
 /**
  * Returns an age without rounding it.
@@ -72,12 +78,19 @@ function age(seconds) {
 }
 
 /**
- * @param {{isEnforced: boolean}} metadata
+ * @param {Limits | null | undefined} enforced by the latest metadata
  * @param {Rule | null} rule
+ * @param {Rule | null} metadataRule
  */
-function ownLimits({ isEnforced }, rule) {
-  if (rule && (rule.isWholeName || (!rule.maxCount && !rule.maxAgeSeconds))) return 'This rule takes precedence over limits in the metadata.';
-  return isEnforced
-    ? `The metadata was written to be enforced${rule ? ', so any limits in it replace those of the rule' : ''}.`
-    : 'The metadata was written without enforcing it: its limits can only loosen those that were enforced before.';
+function ownLimits(enforced, rule, metadataRule) {
+  if (rule && (rule.isWholeName || keepsAll(rule))) return 'This rule takes precedence over limits in the metadata.';
+  const instead = rule ? ', in place of the limits of that rule' : '';
+  if (enforced) {
+    return keepsAll(enforced)
+      ? 'The metadata deletes nothing by age or count. Any such limits in it only protect events from a rule.'
+      : `The metadata keeps ${kept(enforced)}${instead}.`;
+  }
+  return metadataRule
+    ? `Metadata from before log version 7 keeps ${kept(metadataRule)}${instead}. Later metadata may have loosened this.`
+    : 'The latest metadata enforces no age or count: its limits can only loosen those that were enforced before.';
 }

@@ -2,7 +2,7 @@
 import { html, nothing } from '../template.js';
 import { eventAddress, streamLink } from '../event-links.js';
 import { time } from '../format.js';
-import { scanProgress, startScan } from '../scan.js';
+import { ITEMS_PER_RUN, scanProgress, startScan } from '../scan.js';
 import { table } from '../widgets.js';
 
 /** @import { Column, Context, EventRow } from '../types.js' */
@@ -30,7 +30,9 @@ export function recentStreams(context) {
     return true;
   }
 
-  const scan = startScan('recent', { parameters: () => ({ prefix }), add }, context);
+  // A step can repeat every stream that the page has, and must still have room for new ones.
+  const parameters = () => ({ prefix, items: String(newest.size + ITEMS_PER_RUN) });
+  const scan = startScan('recent', { parameters, add }, context);
   return () => html`
     <section class="card">
       ${scanProgress(scan, 'stream', 'backward')}
