@@ -3,10 +3,12 @@ package io.ridgeline.console;
 import io.ridgeline.admin.OperationException;
 import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.client.ErrorCode;
+import io.ridgeline.client.Outcome;
 import io.ridgeline.client.RidgelineException;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerResponse;
 import org.jboss.logging.Logger;
+import org.jspecify.annotations.Nullable;
 
 /// A failed request, with a code and a message that names the next step.
 final class ConsoleError extends RuntimeException {
@@ -14,16 +16,24 @@ final class ConsoleError extends RuntimeException {
 
     private final ErrorCode code;
 
+    /// Null unless the failure tells whether the request may have had an effect.
+    private final @Nullable Outcome outcome;
+
     ConsoleError(ErrorCode code, String message) {
+        this(code, null, message);
+    }
+
+    private ConsoleError(ErrorCode code, @Nullable Outcome outcome, String message) {
         super(message, null, false, false);
         this.code = code;
+        this.outcome = outcome;
     }
 
     static ConsoleError of(Throwable failure) {
         return switch (failure) {
             case ConsoleError error -> error;
             case RidgelineException refusal ->
-                    new ConsoleError(refusal.code(), refusal.getMessage());
+                    new ConsoleError(refusal.code(), refusal.outcome(), refusal.getMessage());
             case OperationException refusal ->
                     new ConsoleError(refusal.code(), String.valueOf(refusal.getMessage()));
             case IllegalArgumentException invalid ->
@@ -32,7 +42,9 @@ final class ConsoleError extends RuntimeException {
             default -> {
                 LOG.error("internal error in the console", failure);
                 yield new ConsoleError(
-                        ErrorCode.INTERNAL, "internal error; see the log of this node");
+                        ErrorCode.INTERNAL,
+                        Outcome.UNKNOWN,
+                        "internal error; see the log of this node");
             }
         };
     }
@@ -47,8 +59,9 @@ final class ConsoleError extends RuntimeException {
                     .putHeader(HttpHeaders.CONTENT_TYPE, "application/json");
         }
         if (!response.ended()) {
-            response.end(
-                    new JsonFields().put("error", code.name()).put("message", getMessage()) + "\n");
+            JsonFields json =
+                    new JsonFields().put("error", code.name()).put("message", getMessage());
+            response.end((outcome == null ? json : json.put("outcome", outcome.name())) + "\n");
         }
     }
 

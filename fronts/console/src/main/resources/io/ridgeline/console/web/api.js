@@ -6,9 +6,9 @@ export const hasToken = () => sessionStorage.getItem(TOKEN) !== null;
 export const setToken = (token) => sessionStorage.setItem(TOKEN, token);
 export const forgetToken = () => sessionStorage.removeItem(TOKEN);
 
-const failure = (code, message) => Object.assign(new Error(message), { code });
+const failure = (code, message, outcome) => Object.assign(new Error(message), { code, outcome });
 const unreachable = () =>
-  failure('UNAVAILABLE', `${location.host} does not answer; wait, or open the console of another node`);
+  failure('UNAVAILABLE', `${location.host} does not answer; wait, or open the console of another node`, 'UNKNOWN');
 
 async function post(name, parameters, signal) {
   const headers = { 'Content-Type': 'application/json', 'X-Ridgeline-Console': 'true' };
@@ -22,17 +22,17 @@ async function post(name, parameters, signal) {
     throw unreachable();
   }
   if (response.status === 401 && name !== 'session') dispatchEvent(new Event('login-refused'));
-  throw failure(body.error, body.message);
+  throw failure(body.error, body.message, body.outcome);
 }
 
 /**
- * Returns the answer to a request, or throws an error with a `code`.
+ * Returns the answer to a request, or throws an error with a `code`. Its `outcome` is `UNKNOWN` if the request may have had an effect.
  * @param {string} name
  * @param {object} parameters
  * @param {AbortSignal} [signal]
  */
 export async function ask(name, parameters = {}, signal = undefined) {
-  return (await post(name, parameters, signal)).json();
+  return (await post(name, parameters, signal)).json().catch(() => Promise.reject(unreachable()));
 }
 
 /** Sends a request once. The result gets the `answer` or the `error`. */

@@ -9,7 +9,7 @@
  * @property {string[]} prefixes those of the user's streams; none for all streams
  */
 /** @typedef {{parameters: Record<string, string>, session: Session, update: () => void, signal: AbortSignal}} Context */
-/** @typedef {Error & {code?: string}} Failure */
+/** @typedef {Error & {code?: string, outcome?: string}} Failure */
 /** @typedef {{size: number, base64: string}} Content */
 /**
  * @typedef {object} EventRow

@@ -8,9 +8,6 @@ import { errorNotice, input, onSubmit } from '../widgets.js';
 /** @import { Context, Failure } from '../types.js' */
 /** @typedef {{stream: string, partitionKey: string, version: number, isDuplicate: boolean}} Appended */
 
-/** The errors after which the event may be stored. */
-const UNCERTAIN = ['UNAVAILABLE', 'INDETERMINATE', 'TIMEOUT'];
-
 /** Returns a UUID of version 4. Browsers have `crypto.randomUUID` only with HTTPS. */
 function randomId() {
   const bytes = crypto.getRandomValues(new Uint8Array(16));
@@ -21,32 +18,39 @@ function randomId() {
 
 /** @param {Context} context */
 export function append({ parameters, update }) {
-  /** @type {{busy?: boolean, appended?: Appended, error?: Failure}} */
+  /** @type {{busy?: boolean, appended?: Appended, error?: Failure, mayBeStored?: boolean}} */
   let run = {};
-  let last = { values: '', id: '' };
+  /** @type {Map<string, {id: string, mayBeStored: boolean}>} */
+  const sent = new Map();
 
   /** @param {Record<string, string>} values */
   async function send(values) {
     if (run.busy) return;
     // The same values keep their id, so that neither a second click nor a retry stores them twice.
-    if (JSON.stringify(values) !== last.values) last = { values: JSON.stringify(values), id: randomId() };
+    const key = JSON.stringify(values);
+    const event = sent.get(key) ?? { id: randomId(), mayBeStored: false };
+    sent.set(key, event);
     run = { busy: true };
     update();
     try {
-      const result = await ask('append', { ...values, id: last.id });
+      const result = await ask('append', { ...values, id: event.id });
+      event.mayBeStored = true;
       run = { appended: { ...result, stream: values.stream, partitionKey: values.key } };
-    } catch (error) {
-      run = { error: /** @type {Failure} */ (error) };
+    } catch (thrown) {
+      const error = /** @type {Failure} */ (thrown);
+      // The refusal of a retry says nothing about the attempts before it.
+      event.mayBeStored ||= error.outcome === 'UNKNOWN' || !error.code;
+      run = { error, mayBeStored: event.mayBeStored };
     }
     update();
   }
 
   function outcome() {
-    const { busy, appended, error } = run;
+    const { busy, appended, error, mayBeStored } = run;
     if (busy) return html`<p class="notice">Appending…</p>`;
     if (!appended) {
       return html`${errorNotice(error)}
-        ${UNCERTAIN.includes(error?.code ?? '') ? html`<p>The event may be stored. Append it again unchanged: it is never stored twice.</p>` : ''}`;
+        ${mayBeStored ? html`<p>The event may be stored. Append it again unchanged: it is never stored twice.</p>` : ''}`;
     }
     const event = html`<a href=${eventAddress(appended)}>version ${appended.version} of ${appended.stream}</a>`;
     return appended.isDuplicate
