@@ -73,9 +73,10 @@ final class CauseQueries {
         }
     }
 
-    /// {@return a [ScanStep] for the events that those with the given `ids` have
-    /// caused, directly or not} One pass finds all, since effects follow their causes in the
-    /// cluster order.
+    /// {@return a [ScanStep] for the events that those with the given `ids` have caused, directly
+    /// or not} It looks only forward in the cluster order, where an effect follows the cause that
+    /// its writer has read. It misses those that lie before their cause, as imported events and
+    /// events without a commit time can.
     static JsonFields effects(RidgelineClient client, Parameters parameters, EventDecoder decoder) {
         Set<UUID> known = new HashSet<>();
         for (String id : parameters.list("ids")) {

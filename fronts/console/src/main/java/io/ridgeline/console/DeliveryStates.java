@@ -2,6 +2,7 @@ package io.ridgeline.console;
 
 import io.ridgeline.admin.json.GroupJson;
 import io.ridgeline.admin.json.JsonFields;
+import io.ridgeline.api.forms.Micros;
 import io.ridgeline.api.forms.ReservedNames;
 import io.ridgeline.client.GroupStatus;
 import io.ridgeline.client.Groups;
@@ -12,17 +13,22 @@ import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /// Tells how far each consumer group has got with one event. Groups keep no record of single
 /// events, so this follows from their checkpoints and their parked streams.
 final class DeliveryStates {
     private static final int GROUPS_MAX = 200;
     private static final int PARKED_PER_PAGE = 1_000;
-    private static final int PARKED_PAGES_MAX = 20;
+    private static final int PARKED_READ_MAX = 20_000;
+
+    private static final Pattern STRING_OR_CREATED_FROM =
+            Pattern.compile("\"(?:[^\"\\\\]++|\\\\.)*+\"|created_from_micros: (-?[0-9]++)");
 
     private enum State {
         /// The checkpoint is at or beyond the event. The group has handled it, unless it began
-        /// later, or an operator has skipped the event.
+        /// later, or an operator has skipped the event or reset the group beyond it.
         PASSED,
         /// The checkpoint is before the event.
         PENDING,
@@ -36,17 +42,23 @@ final class DeliveryStates {
 
     private final Groups groups;
     private final RecordedEvent event;
-    private int pagesLeft = PARKED_PAGES_MAX;
+    private int parkedLeft = PARKED_READ_MAX;
 
     private DeliveryStates(Groups groups, RecordedEvent event) {
         this.groups = groups;
         this.event = event;
     }
 
-    /// {@return the groups that select an event, and their number}
+    /// {@return the groups that select an event, and their number} A notice or a placeholder has
+    /// only its `kind`, since the rules for ordinary events do not apply to it.
     static JsonFields of(RidgelineClient client, Parameters parameters) {
-        DeliveryStates progress =
-                new DeliveryStates(client.groups(), EventQueries.find(client, parameters));
+        RecordedEvent event = EventQueries.find(client, parameters);
+        if (event.isErasureNotice()) {
+            return new JsonFields().put("kind", "notice");
+        } else if (event.isSkipped() || event.type().equals(ReservedNames.GIVEN_UP_TYPE)) {
+            return new JsonFields().put("kind", "placeholder");
+        }
+        DeliveryStates progress = new DeliveryStates(client.groups(), event);
         List<GroupStatus> selecting =
                 client.groups().list().stream().filter(progress::maySelect).toList();
         List<JsonFields> items = new ArrayList<>();
@@ -75,7 +87,25 @@ final class DeliveryStates {
                 && (group.streamPrefixes().isEmpty()
                         || group.streamPrefixes().stream().anyMatch(event.stream()::startsWith))
                 && (group.types().isEmpty() || group.types().contains(event.type()))
-                && event.tags().containsAll(group.tags());
+                && event.tags().containsAll(group.tags())
+                && isCreatedInTime(group);
+    }
+
+    private boolean isCreatedInTime(GroupStatus group) {
+        return Micros.of(event.created()) >= createdFromMicros(group.toString());
+    }
+
+    /// {@return the earliest time of creation that a group selects}
+    ///
+    /// @param status in protobuf's text format, the only form in which the client shows this
+    ///   criterion
+    static long createdFromMicros(String status) {
+        for (Matcher token = STRING_OR_CREATED_FROM.matcher(status); token.find(); ) {
+            if (token.group(1) != null) {
+                return Long.parseLong(token.group(1));
+            }
+        }
+        return Long.MIN_VALUE;
     }
 
     private boolean isOfStream(String stream, String key) {
@@ -97,29 +127,33 @@ final class DeliveryStates {
         if (group.parkedStreams() == 0) {
             return json.put("state", byCheckpoint(group));
         }
-        String token = "";
-        do {
-            if (--pagesLeft < 0) {
-                return json.put("state", hasPassed(group) ? State.UNKNOWN : State.PENDING);
+        int wanted = group.isByEvent() ? 1 : group.parkedStreams();
+        if (wanted > parkedLeft) {
+            return json.put("state", hasPassed(group) ? State.UNKNOWN : State.PENDING);
+        }
+        List<ParkedStream> candidates = parkedCandidates(group);
+        parkedLeft -= candidates.size();
+        for (ParkedStream parked : candidates) {
+            if (holdsEvent(parked, group)) {
+                return json.put("parked", GroupJson.of(parked))
+                        .put(
+                                "state",
+                                parked.version() == event.version() ? State.PARKED : State.BLOCKED);
             }
-            Groups.ParkedPage page = groups.parked(group.name(), token, PARKED_PER_PAGE);
-            for (ParkedStream parked : page.streams()) {
-                if (holdsEvent(parked, group)) {
-                    return json.put("parked", GroupJson.of(parked))
-                            .put(
-                                    "state",
-                                    parked.version() == event.version()
-                                            ? State.PARKED
-                                            : State.BLOCKED);
-                }
-            }
-            token = page.nextPageToken();
-        } while (!token.isEmpty());
+        }
         // A retry may have taken the stream off the list since the status was read.
         GroupStatus after = groups.status(group.name());
         boolean isSettled = after.parkedStreams() == group.parkedStreams();
         return json.put(
                 "state", isSettled || !hasPassed(after) ? byCheckpoint(after) : State.UNKNOWN);
+    }
+
+    /// {@return the parked entries that can concern the event} The page token of a group by event
+    /// is the ordinal before the page. The streams of any other group fit on one page.
+    private List<ParkedStream> parkedCandidates(GroupStatus group) {
+        return group.isByEvent()
+                ? groups.parked(group.name(), Long.toString(event.ordinal() - 1), 1).streams()
+                : groups.parked(group.name(), "", PARKED_PER_PAGE).streams();
     }
 
     private boolean holdsEvent(ParkedStream parked, GroupStatus group) {

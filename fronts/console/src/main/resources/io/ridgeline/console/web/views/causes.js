@@ -1,6 +1,6 @@
 // Why an event has happened: its causes and effects as a tree, and the consumer groups that get it.
 import { html, nothing } from '../template.js';
-import { load, poll } from '../api.js';
+import { load } from '../api.js';
 import { eventDialog } from '../event-dialog.js';
 import { causesAddress, eventAddress, streamLink } from '../event-links.js';
 import { count, counted, sentence, time } from '../format.js';
@@ -14,7 +14,13 @@ import { badge, errorNotice, link, placeholder, table } from '../widgets.js';
 /** @typedef {{group: string, mode: string, groupState: string, isSelected: boolean, state: string, parked?: Parked}} Progress */
 
 const EFFECTS_MAX = 500;
-const POLL_MILLIS = 3000;
+const SAME_TIME_MILLIS = 5000;
+
+/** @type {Record<string, string>} */
+const KINDS = {
+  notice: 'This is the notice of an erasure. Only groups that ask for such notices get it; the console does not show how far they are.',
+  placeholder: 'This is the placeholder of an event that was skipped, erased or lost. Groups do not deliver it, but may have handled the original event.',
+};
 
 /** @type {Record<string, string>} */
 const TONES = { PASSED: 'good', PARKED: 'critical', BLOCKED: 'warning' };
@@ -36,7 +42,7 @@ function explanation({ state, groupState, parked }) {
     const failed = state === 'PARKED' ? 'Failed' : html`Waits for <a href=${eventAddress(parked)}>version ${parked.version}</a>, which failed`;
     return html`${failed} after ${counted(parked.attempts, 'attempt')}: <code class="failure">${parked.lastError}</code>`;
   }
-  if (state === 'PASSED') return 'Handled, unless the group began after it or an operator skipped it.';
+  if (state === 'PASSED') return 'Handled, unless the group began after it, or an operator skipped it or reset the group beyond it.';
   if (state === 'PENDING') return `The checkpoint has not reached it.${OBSTACLES[groupState] ?? ''}`;
   return 'The checkpoint has passed it, but it may be parked or wait for a retry.';
 }
@@ -48,7 +54,7 @@ export function causes(context) {
   const dialog = eventDialog(context);
   /** @type {ReturnType<typeof findEffects> | undefined} */
   let effects;
-  /** @type {Loaded<{items: Progress[], total: number}>} */
+  /** @type {Loaded<{items?: Progress[], total?: number, kind?: string}>} */
   let groups = {};
   /** @type {Loaded<Origin>} */
   const origin = load('causes', place, { signal: context.signal, update: onLoaded });
@@ -56,9 +62,26 @@ export function causes(context) {
   function onLoaded() {
     if (origin.answer) {
       effects = findEffects(origin.answer.event, context);
-      groups = poll('progress', place, POLL_MILLIS, context);
+      groups = load('progress', place, context);
     }
     context.update();
+  }
+
+  /** Runs only on request, since the node may have to read thousands of parked streams for it. */
+  function refreshGroups() {
+    if (!groups.answer && !groups.error) return;
+    groups = load('progress', place, context);
+    context.update();
+  }
+
+  function groupStates() {
+    if (groups.error) return errorNotice(groups.error);
+    const { items, total = 0, kind } = groups.answer ?? {};
+    if (kind) return placeholder(KINDS[kind]);
+    const none = context.session.prefixes.length ? 'None of your groups selects this event.' : 'No group selects this event.';
+    return html`
+      ${table('Consumer groups', GROUP_COLUMNS, items, none)}
+      ${items && total > items.length ? html`<small>The first ${items.length} of ${count(total)}.</small>` : nothing}`;
   }
 
   /**
@@ -84,7 +107,6 @@ export function causes(context) {
     if (!origin.answer || !effects) return origin.error ? errorNotice(origin.error) : placeholder('Loading…');
     const { event, causes: chain, gap } = origin.answer;
     const root = chain.reduceRight((effect, cause) => ({ event: cause, effects: [effect] }), effects.root);
-    const { items, total = 0 } = groups.answer ?? {};
     return html`
       <section id="causes" class="card">
         <div class="heading"><h2>Causes and effects of ${event.type}</h2>${identifiers(origin.answer)}</div>
@@ -92,17 +114,26 @@ export function causes(context) {
         ${gap || chain.length ? nothing : html`<p><small>This event names no cause: its metadata has no <code>$causationId</code>.</small></p>`}
         <ul class="tree">${item(root)}</ul>
         ${scanProgress(effects.scan, 'effect', 'forward')}
+        ${orderNotice(event)}
       </section>
       <section id="progress" class="card">
-        <h2>Consumer groups</h2>
-        ${errorNotice(groups.error)}
-        ${groups.error && !items ? nothing : table('Consumer groups', GROUP_COLUMNS, items, 'No group selects this event.')}
-        ${items && total > items.length ? html`<small>The first ${items.length} of ${count(total)}.</small>` : nothing}
+        <div class="heading"><h2>Consumer groups</h2><button @click=${refreshGroups}>Refresh</button></div>
+        ${groupStates()}
       </section>
       ${context.session.prefixes.length ? html`
         <small>You see only your own streams and groups. An effect is missing if an event that leads to it is in another stream.</small>` : nothing}
       ${dialog.render()}`;
   };
+}
+
+/**
+ * Warns if the effects of an event can lie before it in the cluster order, where the scan does not look.
+ * @param {EventRow} event
+ */
+function orderNotice({ created, committed }) {
+  if (committed && Date.parse(committed) - Date.parse(created) <= SAME_TIME_MILLIS) return nothing;
+  const reason = committed ? 'was stored later than it was created, as by an import' : 'has no commit time';
+  return html`<p class="notice warning">Effects may be missing. This event ${reason}, so some can lie before it, and only later events are searched.</p>`;
 }
 
 /**
