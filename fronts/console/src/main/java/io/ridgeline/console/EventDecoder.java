@@ -8,17 +8,24 @@ import io.ridgeline.client.SchemaDefinition;
 import io.ridgeline.spi.schema.InvalidSchemaException;
 import io.ridgeline.spi.schema.ParsedSchema;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Decodes binary data by the schema of its event. Serves one request, and fetches each schema
 /// once, with the rights of the user. Events in JSON never wait for the registry.
+///
+/// Crafted data can be slow to decode, so a request has a budget of time, after which its events
+/// stay undecoded. For one thread at a time.
 final class EventDecoder {
     private static final int DATA_BYTES_MAX = 1 << 20;
     private static final int SNIFFED_BYTES = 256;
+
+    private static final Duration BUDGET = Duration.ofSeconds(5);
 
     /// The result for one event.
     sealed interface Result {}
@@ -43,12 +50,32 @@ final class EventDecoder {
     /// Set by the first failure of the registry, so that a request waits for it only once.
     private @Nullable Failed outage;
 
+    private long nanosLeft = BUDGET.toNanos();
+
     EventDecoder(RidgelineClient client, SchemaPlugins plugins) {
         this.client = client;
         this.plugins = plugins;
     }
 
+    /// Begins a new period of a long request: forgets the list of schemas and any failure of the
+    /// registry, and replaces the budget.
+    void renew(Duration budget) {
+        registered = null;
+        outage = null;
+        nanosLeft = budget.toNanos();
+    }
+
     Result decode(RecordedEvent event) {
+        return decode(event, false);
+    }
+
+    /// Like [#decode(RecordedEvent)], but checks data that cannot be decoded a second time, to name
+    /// its mismatch.
+    Result decodeOrExplain(RecordedEvent event) {
+        return decode(event, true);
+    }
+
+    private Result decode(RecordedEvent event, boolean explains) {
         if (event.isSkipped() || (isJson(event) && !isBinary(event.data()))) {
             return new Plain();
         } else if (outage != null) {
@@ -57,7 +84,13 @@ final class EventDecoder {
         try {
             Key key = new Key(event.type(), Math.max(1, event.schemaId()));
             if (registered().contains(key)) {
-                return decode(event.data(), key, loaded.computeIfAbsent(key, this::load));
+                return nanosLeft <= 0
+                        ? new Failed("the time for decoding is used up")
+                        : decode(
+                                event.data(),
+                                key,
+                                loaded.computeIfAbsent(key, this::load),
+                                explains);
             }
             return event.schemaId() == 0
                     ? new Plain()
@@ -71,19 +104,21 @@ final class EventDecoder {
         }
     }
 
-    private static Result decode(ByteBuffer data, Key key, Loaded loaded) {
+    private Result decode(ByteBuffer data, Key key, Loaded loaded, boolean explains) {
         ParsedSchema schema = loaded.schema();
         if (schema == null) {
             return new Failed(loaded.problem());
         } else if (data.remaining() > DATA_BYTES_MAX) {
             return new Failed("the data exceeds 1 MiB");
         }
-        String json = SchemaPlugins.call(() -> schema.toJson(data.duplicate())).orElse(null);
+        String json = timed(() -> SchemaPlugins.toJson(schema, data)).orElse(null);
         if (json != null) {
             return new Decoded(json, key.schemaId(), loaded.format());
         }
         String mismatch =
-                SchemaPlugins.call(() -> schema.findMismatch(data.duplicate())).orElse(null);
+                explains && nanosLeft > 0
+                        ? timed(() -> SchemaPlugins.findMismatch(schema, data)).orElse(null)
+                        : null;
         if (mismatch != null) {
             return new Failed(
                     "the data does not match schema %d: %s".formatted(key.schemaId(), mismatch));
@@ -91,6 +126,15 @@ final class EventDecoder {
         return isBinary(data)
                 ? new Failed("the plugin %s cannot show this data".formatted(loaded.format()))
                 : new Plain();
+    }
+
+    private <T> T timed(Supplier<T> work) {
+        long startNanos = System.nanoTime();
+        try {
+            return work.get();
+        } finally {
+            nanosLeft -= System.nanoTime() - startNanos;
+        }
     }
 
     private Set<Key> registered() {
@@ -106,7 +150,7 @@ final class EventDecoder {
     private Loaded load(Key key) {
         SchemaDefinition source = client.schemas().get(key.type(), key.schemaId());
         try {
-            return new Loaded(plugins.parse(source), source.format(), "");
+            return new Loaded(timed(() -> plugins.parse(source)), source.format(), "");
         } catch (InvalidSchemaException e) {
             return new Loaded(
                     null,

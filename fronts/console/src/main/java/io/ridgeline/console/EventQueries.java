@@ -115,7 +115,7 @@ final class EventQueries {
     /// comes `decoded`, or with the reason why it is `undecoded`.
     static JsonFields event(RidgelineClient client, Parameters parameters, EventDecoder decoder) {
         RecordedEvent event = find(client, parameters);
-        EventDecoder.Result result = decoder.decode(event);
+        EventDecoder.Result result = decoder.decodeOrExplain(event);
         JsonFields json =
                 summary(event, result)
                         .put("contentType", event.contentType())

@@ -12,7 +12,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Sends new events to a browser, as lines of JSON. Nobody can read thousands of events a second,
@@ -24,12 +23,21 @@ final class LiveTail implements EventHandler {
     /// Ends a forgotten tail, which costs the cluster as much as any subscriber.
     private static final Duration LIFETIME = Duration.ofMinutes(30);
 
+    /// The time after which the tail sees new schemas, and asks a registry that has failed again.
+    private static final Duration DECODER_PERIOD = Duration.ofSeconds(1);
+
+    private static final Duration DECODER_BUDGET = DECODER_PERIOD.dividedBy(2);
+
     private final HttpServerResponse response;
     private final EventDecoder decoder;
     private final @Nullable TextSearch search;
     private final List<JsonFields> unsent = new ArrayList<>();
     private long omitted;
+    private int undecoded;
     private boolean isLive;
+
+    /// Used only by the thread of the subscription, like the decoder and the search.
+    private long renewedNanos = System.nanoTime();
 
     /// @param text the text that the events must contain; empty for all
     LiveTail(HttpServerResponse response, EventDecoder decoder, String text) {
@@ -68,19 +76,40 @@ final class LiveTail implements EventHandler {
 
     @Override
     public void onEvent(RecordedEvent event) {
-        if (search == null) {
-            add(() -> EventQueries.summary(event, decoder.decode(event)));
-        } else {
-            search.find(event).ifPresent(row -> add(() -> row));
+        boolean renews = System.nanoTime() - renewedNanos >= DECODER_PERIOD.toNanos();
+        if (renews) {
+            decoder.renew(DECODER_BUDGET);
+        }
+        // Decoding can wait for the registry, so it must not hold the lock that the lines need.
+        if (search != null) {
+            search.find(event).ifPresent(this::add);
+            setUndecoded(search.undecoded());
+        } else if (!omitIfFull()) {
+            add(EventQueries.summary(event, decoder.decode(event)));
+        }
+        if (renews) {
+            // Counts from here, so that a slow registry does not hold up every event.
+            renewedNanos = System.nanoTime();
         }
     }
 
-    private synchronized void add(Supplier<JsonFields> row) {
-        if (unsent.size() < EVENTS_PER_LINE_MAX) {
-            unsent.add(row.get());
-        } else {
+    private synchronized void add(JsonFields row) {
+        if (!omitIfFull()) {
+            unsent.add(row);
+        }
+    }
+
+    /// {@return whether the line is full} If so, it counts one more event as left out.
+    private synchronized boolean omitIfFull() {
+        boolean isFull = unsent.size() >= EVENTS_PER_LINE_MAX;
+        if (isFull) {
             omitted++;
         }
+        return isFull;
+    }
+
+    private synchronized void setUndecoded(int events) {
+        undecoded = events;
     }
 
     @Override
@@ -93,6 +122,7 @@ final class LiveTail implements EventHandler {
                 new JsonFields()
                         .put("items", List.copyOf(unsent))
                         .put("omitted", omitted)
+                        .put("undecoded", undecoded)
                         .put("live", isLive);
         unsent.clear();
         return line;

@@ -3,7 +3,7 @@ import { html, nothing } from '../template.js';
 import { lines, search } from '../api.js';
 import { eventDialog } from '../event-dialog.js';
 import { counted, endOfTime, time } from '../format.js';
-import { scanProgress, startScan } from '../scan.js';
+import { scanProgress, startScan, undecodedNote } from '../scan.js';
 import { streamPanel } from '../stream-panel.js';
 import { badge, errorNotice, field, link, searchResults, submitTo, table } from '../widgets.js';
 
@@ -78,12 +78,12 @@ function eventsWithText(columns, context) {
 
 function liveTail(columns, { parameters, signal, update }) {
   const stop = new AbortController();
-  const tail = { state: 'connecting', items: [], omitted: 0 };
+  const tail = { state: 'connecting', items: [], omitted: 0, undecoded: 0 };
   async function follow() {
     try {
-      for await (const { items, omitted, live } of lines('tail', parameters, AbortSignal.any([signal, stop.signal]))) {
+      for await (const { items, omitted, undecoded, live } of lines('tail', parameters, AbortSignal.any([signal, stop.signal]))) {
         tail.items = [...items.reverse(), ...tail.items].slice(0, TAIL_EVENTS_MAX);
-        tail.omitted = omitted;
+        Object.assign(tail, { omitted, undecoded });
         if (live || items.length) tail.state = 'live';
         update();
       }
@@ -101,6 +101,7 @@ function liveTail(columns, { parameters, signal, update }) {
         <span id="tail">
           ${badge(tail.state, tail.state === 'live' ? 'good' : 'warning')}
           ${tail.omitted ? html`<small>Too fast to show: ${counted(tail.omitted, 'event')} left out. Narrow the filter.</small>` : nothing}
+          ${undecodedNote(tail.undecoded)}
         </span>
         <button ?disabled=${tail.state === 'stopped'} @click=${() => stop.abort()}>Stop</button>
       </div>
