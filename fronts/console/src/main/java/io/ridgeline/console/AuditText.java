@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,8 +17,6 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /// Turns the request of an audit record, which is in protobuf's text format, into names and values
 /// for people. It needs no descriptors, so it also reads the records of other releases, and those
@@ -35,45 +34,94 @@ final class AuditText {
     private static final int UUID_BYTES = 16;
     private static final int HEX_BYTES_MAX = 32;
 
+    /// The length at which the nodes cut the text of a request.
+    private static final int REQUEST_LENGTH_MAX = 1_000;
+
+    /// A message within a request.
+    ///
+    /// @param number its place among the messages of the same name in its parent, from 1
+    /// @param children the number of the messages in it, by their names
+    private record Message(String name, int number, Map<String, Integer> children) {}
+
+    /// @param path the messages around it, beginning with the request
+    /// @param name empty for a message without fields
+    private record Field(List<Message> path, String name, String value) {}
+
     private AuditText() {}
 
+    /// {@return whether the end of a request may be missing}
+    static boolean isCut(String request) {
+        return request.length() >= REQUEST_LENGTH_MAX;
+    }
+
     /// {@return the values by their names, in the order of the request} Those of a repeated field
-    /// are joined.
+    /// are joined, and repeated messages are numbered.
     static Map<String, String> fields(String request) {
         Map<String, String> fields = new LinkedHashMap<>();
-        List<String> path = new ArrayList<>();
-        boolean isEmptyMessage = false;
-        for (Matcher token = TOKEN.matcher(request); token.find(); ) {
-            String name = token.group("name");
-            if (token.group("open") != null) {
-                path.add(token.group("open"));
-            } else if ("end".equals(name) && path.equals(List.of("start"))) {
-                fields.put("start", "new events");
-            } else if (name != null) {
-                String value =
-                        token.group("word") != null
-                                ? word(name, token.group("word"))
-                                : string(name, token.group("string"), token.group("end") == null);
-                fields.merge(label(path, name), value, (one, other) -> one + ", " + other);
-            } else if (!path.isEmpty()) {
-                String closed = path.removeLast();
-                if (isEmptyMessage && !WRAPPERS.contains(closed)) {
-                    fields.put(
-                            label(path, closed), closed.equals("start") ? "oldest event" : "yes");
-                }
-            }
-            isEmptyMessage = token.group("open") != null;
+        for (Field field : parse(request)) {
+            fields.merge(label(field), field.value(), (one, other) -> one + ", " + other);
         }
         return fields;
     }
 
-    private static String label(List<String> path, String name) {
-        return Stream.concat(
-                        path.stream().filter(each -> !WRAPPERS.contains(each)), Stream.of(name))
-                .collect(Collectors.joining(" "))
+    private static List<Field> parse(String request) {
+        List<Field> fields = new ArrayList<>();
+        List<Message> path = new ArrayList<>(List.of(new Message("", 1, new HashMap<>())));
+        boolean isEmptyMessage = false;
+        for (Matcher token = TOKEN.matcher(request); token.find(); ) {
+            String name = token.group("name");
+            String opened = token.group("open");
+            Message inner = path.getLast();
+            if (opened != null) {
+                path.add(
+                        new Message(
+                                opened,
+                                inner.children().merge(opened, 1, Integer::sum),
+                                new HashMap<>()));
+            } else if ("end".equals(name) && path.size() == 2 && inner.name().equals("start")) {
+                fields.add(new Field(List.copyOf(path), "", "new events"));
+            } else if (name != null) {
+                boolean isAtCut = isCut(request) && token.end() == request.length();
+                fields.add(new Field(List.copyOf(path), name, value(name, token, isAtCut)));
+            } else if (path.size() > 1) {
+                if (isEmptyMessage && !WRAPPERS.contains(inner.name())) {
+                    fields.add(
+                            new Field(
+                                    List.copyOf(path),
+                                    "",
+                                    inner.name().equals("start") ? "oldest event" : "yes"));
+                }
+                path.removeLast();
+            }
+            isEmptyMessage = opened != null;
+        }
+        return fields;
+    }
+
+    private static String label(Field field) {
+        List<String> words = new ArrayList<>();
+        for (int i = 1; i < field.path().size(); i++) {
+            Message message = field.path().get(i);
+            if (field.path().get(i - 1).children().getOrDefault(message.name(), 0) > 1) {
+                words.add(message.name() + " " + message.number());
+            } else if (!WRAPPERS.contains(message.name())) {
+                words.add(message.name());
+            }
+        }
+        words.add(field.name());
+        return String.join(" ", words)
+                .strip()
                 .replaceFirst("commit_micros$", "commit time")
                 .replaceFirst("from_micros$", "from")
                 .replace('_', ' ');
+    }
+
+    private static String value(String name, Matcher token, boolean isAtCut) {
+        String word = token.group("word");
+        if (word == null) {
+            return string(name, token.group("string"), token.group("end") == null);
+        }
+        return isAtCut ? word + "…" : word(name, word);
     }
 
     private static String word(String name, String text) {

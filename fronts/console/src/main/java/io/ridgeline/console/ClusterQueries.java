@@ -61,7 +61,8 @@ final class ClusterQueries {
                         .flatMap(List::stream)
                         .map(each ->
                                 JsonFields.of(each)
-                                        .put("fields", AuditText.fields(each.getRequest()))));
+                                        .put("fields", AuditText.fields(each.getRequest()))
+                                        .put("isCut", AuditText.isCut(each.getRequest()))));
     }
 
     private static JsonFields result(Monitoring.Answers<?> answers, Stream<?> items) {

@@ -25,6 +25,25 @@ class AuditTextTest {
     }
 
     @Test
+    void repeatedMessagesAreNumbered() {
+        assertThat(
+                        AuditText.fields(
+                                "streams { stream: \"a\" } streams { stream: \"b\" version: 7 }"))
+                .containsExactly(
+                        entry("streams 1 stream", "a"),
+                        entry("streams 2 stream", "b"),
+                        entry("streams 2 version", "7"));
+    }
+
+    @Test
+    void aNumberAtTheLimitOfARecordIsMarkedAsCut() {
+        String request = "reason: \"%s\" version: 12".formatted("x".repeat(978));
+        assertThat(AuditText.isCut(request)).isTrue();
+        assertThat(AuditText.fields(request)).containsEntry("version", "12…");
+        assertThat(AuditText.isCut(request.substring(1))).isFalse();
+    }
+
+    @Test
     void timesAndIdsHaveTheirUsualForms() {
         assertThat(
                         AuditText.fields(

@@ -1,12 +1,14 @@
 // The latest audit records of all nodes.
-import { html } from '../template.js';
+import { html, nothing } from '../template.js';
 import { poll } from '../api.js';
 import { sentence, time } from '../format.js';
 import { badge, field, pollNotice, submitTo, table } from '../widgets.js';
 
-const request = ({ fields, message }) => html`
+const request = ({ fields, message, isCut, request: text }) => html`
   <div class="request">${Object.entries(fields).map(([name, value]) => html`<span><small>${name}</small> ${value}</span>`)}</div>
-  ${message && html`<small>${sentence(message)}</small>`}`;
+  ${isCut ? html`<p>${badge('cut off', 'warning')} <small>The record has only the first 1,000 characters of the request.</small></p>` : nothing}
+  ${message && html`<small>${sentence(message)}</small>`}
+  ${text ? html`<details class="recorded"><summary>As recorded</summary><code>${text}</code></details>` : nothing}`;
 
 const COLUMNS = [
   ['Time', (each) => time(each.timeMillis)],
