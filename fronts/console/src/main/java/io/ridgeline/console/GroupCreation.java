@@ -2,11 +2,8 @@ package io.ridgeline.console;
 
 import io.ridgeline.admin.json.GroupJson;
 import io.ridgeline.admin.json.JsonFields;
-import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.Group;
 import io.ridgeline.client.GroupAffinity;
-import io.ridgeline.client.GroupStatus;
-import io.ridgeline.client.NotFoundException;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
 import io.ridgeline.client.Tag;
@@ -24,13 +21,7 @@ final class GroupCreation {
         if (attempts != null) {
             group.attempts(attempts);
         }
-        // The nodes would accept an equal group, ignore the start, and change its attempts.
-        if (exists(client, name)) {
-            throw new ConsoleError(
-                    ErrorCode.COMMAND_REFUSED,
-                    "group %s exists; choose another name, or reset that group".formatted(name));
-        }
-        return GroupJson.summary(group.create().status());
+        return GroupJson.summary(group.createNew().status());
     }
 
     private static void setMode(Group group, Parameters parameters) {
@@ -69,15 +60,6 @@ final class GroupCreation {
         for (String line : parameters.lines("tags")) {
             Tag tag = EventSelection.parseTag(line);
             group.tag(tag.key(), tag.value());
-        }
-    }
-
-    private static boolean exists(RidgelineClient client, String name) {
-        try {
-            GroupStatus _ = client.groups().status(name);
-            return true;
-        } catch (NotFoundException _) {
-            return false;
         }
     }
 }

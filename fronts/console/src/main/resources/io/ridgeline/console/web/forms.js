@@ -30,11 +30,14 @@ export const choice = (label, name, options) => html`
 export const onInput = (action) => ({ currentTarget }) =>
   action(Object.fromEntries([...new FormData(currentTarget)].map(([name, value]) => [name, String(value)])));
 
+/** @type {Record<string, string>} */
+export const STARTS = { start: 'the oldest event', end: 'new events', time: 'a commit time' };
+
 /**
  * Asks for the place at which a group begins.
  * @param {string} label
  * @param {string | undefined} from the present choice
  */
 export const startFields = (label, from) => html`
-  ${choice(label, 'from', { start: 'the oldest event', end: 'new events', time: 'a commit time' })}
+  ${choice(label, 'from', STARTS)}
   ${from === 'time' ? field('Time', 'time', '', '2026-12-24 18:00') : nothing}`;

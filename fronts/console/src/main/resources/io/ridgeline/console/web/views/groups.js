@@ -3,7 +3,7 @@ import { html, nothing } from '../template.js';
 import { ask, poll } from '../api.js';
 import { eventAddress, streamLink } from '../event-links.js';
 import { count, counted, duration, sentence, startOfTime, time } from '../format.js';
-import { onInput, startFields } from '../forms.js';
+import { STARTS, onInput, startFields } from '../forms.js';
 import { badge, errorNotice, facts, field, link, onSubmit, placeholder, submitTo, table } from '../widgets.js';
 
 /**
@@ -186,7 +186,7 @@ function oneGroup(context) {
           ${session.mayOperate ? html`
             <div class="actions">
               ${pauseButton(details)}
-              <button name="group-reset" ?disabled=${run.busy} @click=${() => askForReset({})}>Reset…</button>
+              <button name="group-reset" ?disabled=${run.busy} @click=${() => askForReset(run.reset ?? {})}>Reset…</button>
               ${button('Delete…', { operation: 'group-delete' })}
             </div>` : nothing}
         </div>
@@ -263,6 +263,18 @@ const pageLinks = ({ group, nextPage }, page) => !page && !nextPage ? nothing : 
   </p>`;
 
 /**
+ * Names the place to which a reset goes.
+ * @param {Operation | undefined} request
+ */
+function resetTarget(request) {
+  if (request?.operation !== 'group-reset') return nothing;
+  const from = String(request.from);
+  // The node accepts some forms of a time that the browser does not.
+  const when = Number.isNaN(Date.parse(String(request.time))) ? request.time : `${time(request.time)}, local time`;
+  return html`<p>The group will be reset to <strong>${from === 'time' ? `the commit time ${when}` : STARTS[from]}</strong>.</p>`;
+}
+
+/**
  * Shows the result of an operation. After a dry run, it asks for a confirmation.
  * @param {Run} run
  * @param {(request: Operation) => void} send
@@ -275,7 +287,7 @@ function outcome({ request, busy, error, result }, send, cancel) {
   if (!result.dryRun) return html`<div class="notice good"><h3>Done</h3>${steps}</div>`;
   return html`
     <form class="notice" @submit=${onSubmit(() => send({ ...request, execute: true, token: result.token }))}>
-      <div><h3>Dry run: nothing has changed yet</h3>${steps}</div>
+      <div><h3>Dry run: nothing has changed yet</h3>${resetTarget(request)}${steps}</div>
       <label class="flag"><input id="understood" type="checkbox" required>I understand that this cannot be undone.</label>
       <div class="actions">
         <button id="execute" class="danger">${sentence(String(request?.operation).replace('group-', ''))}</button>
