@@ -28,9 +28,13 @@ import io.ridgeline.it.process.TestEnvironment;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.UUID;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -112,6 +116,34 @@ class ApplicationConsoleIT {
         browser.type("[name=%s]".formatted(name), value);
     }
 
+    private static ConditionFactory patiently() {
+        return Awaitility.await().atMost(PATIENCE).pollDelay(Duration.ZERO).pollInSameThread();
+    }
+
+    /// Chooses an option by its value. Typing its text would depend on the browser's timer.
+    private static void choose(Browser browser, String name, String value) {
+        browser.awaitCount("select[name=%s]".formatted(name), 1);
+        browser.evaluate(
+                """
+                Object.assign(document.querySelector(`select[name=${arguments[0]}]`), {value: arguments[1]})
+                  .dispatchEvent(new Event('change', {bubbles: true}))\
+                """,
+                name,
+                value);
+    }
+
+    /// Refreshes the table of the groups until it contains some texts.
+    private static void awaitGroups(Browser browser, String... texts) {
+        patiently()
+                .untilAsserted(() -> {
+                    String shown = String.join("\n", browser.texts("#progress"));
+                    if (!Stream.of(texts).allMatch(shown::contains)) {
+                        browser.press("#progress button");
+                    }
+                    assertThat(shown).contains(texts);
+                });
+    }
+
     /// Sends a request of the page. Single quotes stand for double quotes.
     private static String post(String token, String name, String json) {
         return send(token, name, json, "X-Ridgeline-Console").asString();
@@ -190,8 +222,8 @@ class ApplicationConsoleIT {
                             "StockReserved");
             assertThat(browser.texts(".tree ul ul ul .link")).containsExactly("OrderPaid");
             browser.awaitText("#causes", "checkout-8f3a", "4bf92f3577b34da6a3ce929d0e0e4736");
-            browser.awaitText(
-                    "#progress",
+            awaitGroups(
+                    browser,
                     "orders\texclusive\tpassed",
                     "receipts\tshared\tparked",
                     "refused the address",
@@ -200,7 +232,7 @@ class ApplicationConsoleIT {
             browser.screenshot("causes");
 
             browser.press(".tree ul ul ul [href*=causes]");
-            browser.awaitText("#progress", "receipts\tshared\tblocked", "Waits for version 0");
+            awaitGroups(browser, "receipts\tshared\tblocked", "Waits for version 0");
 
             open(reader, "causes?stream=shop-order-17&version=0");
             browser.awaitText("#causes", checkout + " was not found", "Finished");
@@ -221,17 +253,24 @@ class ApplicationConsoleIT {
     void aLongChainIsFollowedInSteps() {
         Append chain = client.append("chain");
         UUID cause = UUID.randomUUID();
-        for (int i = 0; i <= 55; i++) {
+        // However slow its steps are, the first run finds 50 to 99 effects, and the second the
+        // rest.
+        for (int i = 0; i <= 100; i++) {
             String metadata = "{\"$causationId\":\"%s\"}".formatted(cause);
             cause = UUID.randomUUID();
-            chain.event(EventData.json("Linked", "{}").withId(cause).withMetadata(metadata));
+            chain.event(
+                    EventData.json("Linked", "{}")
+                            .withCreated(Instant.parse("2020-01-01T00:00:00Z"))
+                            .withId(cause)
+                            .withMetadata(metadata));
         }
         chain.send();
 
         Browser browser = open(admin, "causes?stream=chain&version=0");
         browser.awaitText("#scan", "Paused", "later events, up to 2");
         browser.press("#scan button");
-        browser.awaitText("#scan", "Finished", "55 effects in 55 later events");
+        browser.awaitText("#scan", "Finished", "100 effects in 100 later events");
+        browser.awaitText("#causes", "Effects may be missing", "as by an import");
         assertThat(post(admin, "causes", "{'stream':'chain','version':55}"))
                 .contains("there are earlier causes");
     }
@@ -289,6 +328,11 @@ class ApplicationConsoleIT {
 
         open(reader, "events?stream=shop-clicks&text=absent");
         browser.awaitText("#scan", "Finished", "0 results in 11,000 events");
+        // The events that a filter without an index excludes count too, so they end a step.
+        assertThat(post(reader, "search", "{'stream':'shop-clicks','type':'Absent','text':'{'}"))
+                .contains("\"items\":[]", "\"next\":{\"from\":");
+        assertThat(post(reader, "search", "{'prefix':'shop-absent','text':'{'}"))
+                .contains("\"items\":[]", "\"next\":{\"before\":");
         assertThat(post(reader, "search", "{'text':'%s'}".formatted("x".repeat(201))))
                 .contains("enter 1 to 200");
 
@@ -330,12 +374,20 @@ class ApplicationConsoleIT {
                 "#stream",
                 "0 to 1",
                 "shop-sensor-* keeps events for 90 days",
-                "any limits in it replace",
+                "metadata keeps the newest 100 events, in place of",
                 "\"$maxCount\": 100",
                 MARKUP);
         browser.awaitCount(ROWS, 2);
         assertThat(browser.texts("[href*=append]")).isEmpty();
         browser.screenshot("stream");
+        // This rule is wider than the reader's own streams.
+        RetentionRule wide = RetentionRule.ofPrefix("sh").withMaxCount(1_000_000);
+        client.retention().set(wide);
+        client.append("shop-cut").event("Old", "1").event("New", "2").send();
+        client.retention().setMetadata("shop-cut", "", "{\"$tb\":1}", Expect.any());
+        assertThat(post(reader, "stream", "{'stream':'shop-cut'}"))
+                .contains("\"prefix\":\"sh\"", "\"enforced\":null");
+        client.retention().remove(wide);
         assertThat(post(reader, "stream", "{'stream':'secret-sensor'}"))
                 .contains("PERMISSION_DENIED");
     }
@@ -394,9 +446,27 @@ class ApplicationConsoleIT {
         browser.awaitText("#schema", "\"name\": \"grams\"");
         browser.screenshot("schemas");
 
-        open(reader, "events?prefix=shop-parcel-&text=1000");
+        open(reader, "events?stream=shop-parcel-1&text=1000");
         browser.awaitText(
                 "#scan", "Finished", "1 result in 3 events", "1 event could not be decoded");
+
+        // A tail reports the events that it cannot decode, and learns of their schema later.
+        open(reader, "events?stream=shop-parcel-2&text=1000&live=true");
+        browser.awaitText("#tail", "live");
+        client.append("shop-parcel-2")
+                .event(EventData.of("ParcelShipped", "application/protobuf", hex.parseHex("1001")))
+                .send();
+        browser.awaitText("#tail", "1 event could not be decoded");
+        client.schemas().register("ParcelCounted", SchemaDefinition.avro("\"int\""));
+        patiently()
+                .untilAsserted(() -> {
+                    client.append("shop-parcel-2")
+                            .event(
+                                    EventData.of(
+                                            "ParcelCounted", "avro/binary", hex.parseHex("d00f")))
+                            .send();
+                    assertThat(browser.texts("mark")).contains("1000");
+                });
     }
 
     @Test
@@ -415,7 +485,11 @@ class ApplicationConsoleIT {
         fill(browser, "expect", "new" + Browser.ENTER);
         browser.awaitText("#outcome", "Appended as version 0 of shop-manual");
         browser.screenshot("append");
-        browser.press("#append");
+        // Other values in between do not change the id of these.
+        fill(browser, "expect", "3" + Browser.ENTER);
+        browser.awaitText("#outcome", "VERSION_CONFLICT");
+        assertThat(browser.texts("#outcome").getFirst()).doesNotContain("may be stored");
+        fill(browser, "expect", "new" + Browser.ENTER);
         browser.awaitText("#outcome", "already stored as version 0");
         try (var events = client.read(Source.stream("shop-manual")).linearizable().stream()) {
             assertThat(events.map(ApplicationConsoleIT::describe))
@@ -424,11 +498,26 @@ class ApplicationConsoleIT {
         }
         fill(browser, "stream", "secret-manual" + Browser.ENTER);
         browser.awaitText("#outcome", "PERMISSION_DENIED");
+        // One node cannot lose its quorum, so the page gets such an answer from here.
+        browser.evaluate(
+                """
+                (() => {
+                  const original = fetch;
+                  window.fetch = async (url, options) => {
+                    if (url !== 'api/append') return original(url, options);
+                    window.fetch = original;
+                    return Response.json({error: 'QUORUM_UNAVAILABLE', message: 'no quorum', outcome: 'UNKNOWN'}, {status: 503});
+                  };
+                })()\
+                """);
+        browser.press("#append");
+        browser.awaitText("#outcome", "QUORUM_UNAVAILABLE", "may be stored");
 
         String event =
                 "{'stream':'shop-manual','type':'T','data':'1','id':'%s'}"
                         .formatted(UUID.randomUUID());
-        assertThat(post(reader, "append", event)).contains("PERMISSION_DENIED");
+        assertThat(post(reader, "append", event))
+                .contains("PERMISSION_DENIED", "\"outcome\":\"NOTHING_HAPPENED\"");
         assertThat(send(writer, "append", event, "X-Other").statusCode()).isEqualTo(403);
         assertThat(client.range("shop-manual", "").count()).isOne();
     }
@@ -449,11 +538,11 @@ class ApplicationConsoleIT {
             String name = "jobs-" + mode.replace(' ', '-');
             Browser browser = open(reader, "groups");
             browser.press("[href$=new-group]");
-            browser.type("[name=mode]", mode);
+            choose(browser, "mode", mode.replace(' ', '-'));
             browser.type("[name=group]", name);
-            browser.type("[name=from]", "new");
+            choose(browser, "from", "end");
             if (mode.equals("by event")) {
-                browser.type("[name=affinity]", "stream");
+                choose(browser, "affinity", "stream");
                 browser.press("#create");
                 browser.awaitText("#outcome", "PERMISSION_DENIED");
                 browser.screenshot("new-group");
@@ -485,13 +574,22 @@ class ApplicationConsoleIT {
             browser.awaitText(".group-facts", name);
             browser.press("[name=group-reset]");
             if (name.equals("jobs-shared")) {
-                browser.type("[name=from]", "a commit");
+                choose(browser, "from", "time");
+                browser.press("[name=group-reset]");
                 browser.type("[name=time]", "2020-01-01 18:00");
                 browser.screenshot("reset");
             }
             browser.press("#dry-run");
-            browser.awaitText("#outcome", "Dry run", "has 2 events to handle");
-            assertThat(client.groups().status(name).lagEvents().orElse(0)).isZero();
+            browser.awaitText(
+                    "#outcome",
+                    "Dry run",
+                    "has 2 events to handle",
+                    name.equals("jobs-shared")
+                            ? "to the commit time 2020-01-01 18:00:00"
+                            : "to the oldest event");
+            patiently()
+                    .untilAsserted(
+                            () -> assertThat(client.groups().status(name).lagEvents()).hasValue(0));
             confirm(browser);
             browser.awaitText(".group-facts .facts > :first-child dd", "2");
 
@@ -511,7 +609,8 @@ class ApplicationConsoleIT {
                 "Reset group",
                 "start oldest event",
                 "start new events",
-                "Delete group");
+                "Delete group",
+                "As recorded");
         browser.screenshot("audit");
     }
 
@@ -547,7 +646,9 @@ class ApplicationConsoleIT {
 
             // Later events overtake the parked one.
             open(admin, "causes?stream=shop-outbox&version=2");
-            browser.awaitText("#progress", "mail\tby-event\tpassed");
+            awaitGroups(browser, "mail\tby-event\tpassed");
+            assertThat(post(admin, "progress", "{'stream':'shop-outbox','version':1}"))
+                    .contains("\"state\":\"PARKED\"");
 
             open(admin, "groups?group=mail");
             browser.press("#parked tbody [name=group-skip]");
