@@ -122,6 +122,13 @@ public final class GroupStatus {
         return filter().getErasureNotices();
     }
 
+    /// {@return the earliest time of creation that its filter selects; empty for any}
+    public Optional<Instant> createdFrom() {
+        return filter().hasCreatedFromMicros()
+                ? Optional.of(Micros.toInstant(filter().getCreatedFromMicros()))
+                : Optional.empty();
+    }
+
     /// {@return whether its filter has a query}
     public boolean hasQuery() {
         return filter().hasQuery();

@@ -2,7 +2,6 @@ package io.ridgeline.console;
 
 import io.ridgeline.admin.json.GroupJson;
 import io.ridgeline.admin.json.JsonFields;
-import io.ridgeline.api.forms.Micros;
 import io.ridgeline.api.forms.ReservedNames;
 import io.ridgeline.client.GroupStatus;
 import io.ridgeline.client.Groups;
@@ -13,8 +12,6 @@ import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /// Tells how far each consumer group has got with one event. Groups keep no record of single
 /// events, so this follows from their checkpoints and their parked streams.
@@ -22,9 +19,6 @@ final class DeliveryStates {
     private static final int GROUPS_MAX = 200;
     private static final int PARKED_PER_PAGE = 1_000;
     private static final int PARKED_READ_MAX = 20_000;
-
-    private static final Pattern STRING_OR_CREATED_FROM =
-            Pattern.compile("\"(?:[^\"\\\\]++|\\\\.)*+\"|created_from_micros: (-?[0-9]++)");
 
     private enum State {
         /// The checkpoint is at or beyond the event. The group has handled it, unless it began
@@ -92,20 +86,7 @@ final class DeliveryStates {
     }
 
     private boolean isCreatedInTime(GroupStatus group) {
-        return Micros.of(event.created()) >= createdFromMicros(group.toString());
-    }
-
-    /// {@return the earliest time of creation that a group selects}
-    ///
-    /// @param status in protobuf's text format, the only form in which the client shows this
-    ///   criterion
-    static long createdFromMicros(String status) {
-        for (Matcher token = STRING_OR_CREATED_FROM.matcher(status); token.find(); ) {
-            if (token.group(1) != null) {
-                return Long.parseLong(token.group(1));
-            }
-        }
-        return Long.MIN_VALUE;
+        return group.createdFrom().filter(event.created()::isBefore).isEmpty();
     }
 
     private boolean isOfStream(String stream, String key) {
