@@ -1,7 +1,5 @@
 package io.ridgeline.it.docs;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ridgeline.client.RidgelineClient;
@@ -23,6 +21,8 @@ import javax.xml.xpath.XPathConstants;
 import javax.xml.xpath.XPathFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.w3c.dom.Document;
 
 /// Tests the Java quickstart in `examples/`, and the guide that explains it.
@@ -81,8 +81,10 @@ class QuickstartIT {
             code.append(withoutIndentation(Files.readString(source)));
         }
         Matcher excerpts =
-                Pattern.compile("```java " + label + "\n(.*?)```", Pattern.DOTALL).matcher(
-                        Files.readString(TestEnvironment.root().resolve("docs/java-client.md")));
+                Pattern.compile("```java " + label + "\n(.*?)```", Pattern.DOTALL)
+                        .matcher(
+                                Files.readString(
+                                        TestEnvironment.root().resolve("docs/java-client.md")));
         List<String> found = new ArrayList<>();
         while (excerpts.find()) {
             found.add(withoutIndentation(excerpts.group(1)));
