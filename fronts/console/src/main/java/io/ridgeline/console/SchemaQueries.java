@@ -1,6 +1,7 @@
 package io.ridgeline.console;
 
 import io.ridgeline.admin.json.JsonFields;
+import io.ridgeline.api.forms.Prefixes;
 import io.ridgeline.client.Compatibility;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.SchemaDefinition;
@@ -49,9 +50,8 @@ final class SchemaQueries {
                 .or(() ->
                         rules.keySet().stream()
                                 .filter(types ->
-                                        types.endsWith("*")
-                                                && type.startsWith(
-                                                        types.substring(0, types.length() - 1)))
+                                        Prefixes.hasStar(types)
+                                                && type.startsWith(Prefixes.withoutStar(types)))
                                 .max(Comparator.comparingInt(String::length))
                                 .map(rules::get));
     }
