@@ -188,6 +188,18 @@ class EnvironmentIT {
     }
 
     @Test
+    void theReleaseHasTheManualAndTheFilesForDeployments() {
+        assertThat(
+                        List.of(
+                                "docs/operating/runbooks.md",
+                                "deploy/systemd/ridgeline.service",
+                                "CHANGELOG.md"))
+                .allSatisfy(file ->
+                        assertThat(release.resolve(file))
+                                .hasSameBinaryContentAs(TestEnvironment.root().resolve(file)));
+    }
+
+    @Test
     void theReleaseNamesTheLibrariesThatItContains() throws IOException {
         assertThat(release.resolve("licences/THIRD-PARTY.txt"))
                 .content()
