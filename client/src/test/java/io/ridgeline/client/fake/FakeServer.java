@@ -327,15 +327,18 @@ public final class FakeServer implements AutoCloseable {
         holding = true;
     }
 
-    /// Sends the delayed answers, and ends the delay.
+    /// Sends the delayed answers, and then ends the delay, so that no new answer overtakes them.
     public void release() {
-        List<Runnable> toRun;
-        synchronized (this) {
-            holding = false;
-            toRun = List.copyOf(held);
-            held.clear();
+        for (List<Runnable> next = takeHeld(); !next.isEmpty(); next = takeHeld()) {
+            next.forEach(Runnable::run);
         }
-        toRun.forEach(Runnable::run);
+    }
+
+    private synchronized List<Runnable> takeHeld() {
+        List<Runnable> taken = List.copyOf(held);
+        held.clear();
+        holding = !taken.isEmpty();
+        return taken;
     }
 
     void answer(Runnable answer) {
