@@ -85,6 +85,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -626,19 +627,28 @@ class AccessMatrixIT {
                 Audience.OPERATORS,
                 "POST /console/api",
                 "nodes subscribers audit streams operation");
-        put(rows, Audience.READERS, "POST /console/api", "event");
-        put(rows, Audience.ANY_ROLE, "POST /console/api", "groups");
+        put(rows, Audience.READERS, "POST /console/api", "effects recent");
+        put(rows, Audience.ANY_ROLE, "POST /console/api", "groups schemas schema");
         put(rows, Audience.ERASERS_OF_THE_STREAM, "POST /console/api", "erase");
         put(rows, Audience.ERASERS_AND_OPERATORS, "POST /console/api", "receipt");
-        put(rows, Audience.READERS_AND_OPERATORS_OF_THE_STREAM, "POST /console/api", "group");
-        put(rows, Audience.READERS_OF_THE_STREAM, "POST /console/api", "events tail");
+        put(
+                rows,
+                Audience.READERS_AND_OPERATORS_OF_THE_STREAM,
+                "POST /console/api",
+                "group create-group");
+        put(
+                rows,
+                Audience.READERS_OF_THE_STREAM,
+                "POST /console/api",
+                "events event causes progress search stream tail");
+        put(rows, Audience.WRITERS_OF_THE_STREAM, "POST /console/api", "append");
         String console =
                 Files.readString(
                         TestEnvironment.root()
                                 .resolve(
                                         "fronts/console/src/main/java/io/ridgeline/console/ConsoleApi.java"));
         assertThat(
-                        Pattern.compile("case \"(\\w+)\" ->")
+                        Pattern.compile("case \"([\\w-]+)\" ->")
                                 .matcher(console)
                                 .results()
                                 .map(name -> "POST /console/api/" + name.group(1)))
@@ -657,9 +667,22 @@ class AccessMatrixIT {
 
     private static boolean isAdmitted(HttpClient http, Caller caller, String route) {
         String[] words = route.split(" ", -1);
-        String body =
-                "{\"by\": \"stream\", \"stream\": \"%s\", \"partition\": \"0\", \"sequence\": \"0\", \"group\": \"%s\"}"
-                        .formatted(FOREIGN, GROUP);
+        String fields =
+                switch (words[1]) {
+                    case "/console/api/append" ->
+                            "'stream': 'foreign-console', 'type': 'T', 'data': '{}', 'id': '%s'"
+                                    .formatted(UUID.randomUUID());
+                    case "/console/api/create-group" ->
+                            "'stream': 'foreign-console', 'group': 'foreign-console', 'mode': 'shared', 'from': 'start'";
+                    case "/console/api/effects" ->
+                            "'ids': '%s', 'after': '0'".formatted(foreign.id());
+                    case "/console/api/search" -> "'stream': '%s', 'text': 'x'".formatted(FOREIGN);
+                    case "/console/api/schema" -> "'type': 'T'";
+                    default ->
+                            "'by': 'stream', 'stream': '%s', 'version': '0', 'partition': '0', 'sequence': '0', 'group': '%s'"
+                                    .formatted(FOREIGN, GROUP);
+                };
+        String body = "{" + fields.replace('\'', '"') + "}";
         HttpRequest.Builder request =
                 HttpRequest.newBuilder(
                                 URI.create("http://127.0.0.1:" + node.managementPort() + words[1]))
