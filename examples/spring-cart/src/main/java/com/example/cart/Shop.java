@@ -7,6 +7,7 @@ import io.ridgeline.client.typed.TypedClient;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.LoggerFactory;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.http.HttpStatus;
@@ -36,7 +37,7 @@ public class Shop {
         carts = events.aggregates(new Cart(0), Cart::apply).build();
         client.subscribe(Source.all()).streamPrefix("cart-").start(events.forSubscription((event, stored) -> {
             if (event instanceof ItemAdded added) popular.merge(added.item(), 1, Integer::sum);
-        }));
+        })).done().whenComplete((none, e) -> LoggerFactory.getLogger(Shop.class).warn("the projection has ended", e));
     }
     @PostMapping("/carts/{id}/items/{item}") Cart add(@PathVariable String id, @PathVariable String item) {
         return carts.execute("cart-" + id, cart -> List.of(new ItemAdded(item))).state();
