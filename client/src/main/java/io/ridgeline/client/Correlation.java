@@ -63,8 +63,9 @@ public final class Correlation {
         if (own == null) {
             return event;
         }
-        if (cause != null && trace.isEmpty()) {
-            trace = traceparent(cause).orElse("");
+        Map<String, String> ofCause = cause == null ? Map.of() : members(cause);
+        if (trace.isEmpty()) {
+            trace = traceparent(ofCause).orElse("");
         }
         // Nodes overlook the trace context of a repeat only if it comes first.
         Map<String, String> added = new LinkedHashMap<>();
@@ -73,7 +74,7 @@ public final class Correlation {
         }
         if (cause != null) {
             added.put(CAUSATION_ID, cause.id().toString());
-            added.put(CORRELATION_ID, correlationId(cause));
+            added.put(CORRELATION_ID, correlationId(cause, ofCause));
         }
         added.keySet().removeAll(own.keySet());
         if (added.isEmpty()) {
@@ -87,23 +88,33 @@ public final class Correlation {
 
     /// {@return the id of the event that has caused an event; empty if it names none}
     public static Optional<String> causationId(RecordedEvent event) {
-        return member(event, CAUSATION_ID);
+        return member(members(event), CAUSATION_ID);
     }
 
     /// {@return the id that an event shares with all its causes and effects} An event that names
     /// none begins a chain, and the result is its own id.
     public static String correlationId(RecordedEvent event) {
-        return member(event, CORRELATION_ID).orElseGet(() -> event.id().toString());
+        return correlationId(event, members(event));
+    }
+
+    private static String correlationId(RecordedEvent event, Map<String, String> members) {
+        return member(members, CORRELATION_ID).orElseGet(() -> event.id().toString());
     }
 
     /// {@return the W3C trace context in which an event was appended; empty if it has no valid one}
     public static Optional<String> traceparent(RecordedEvent event) {
-        return member(event, TRACEPARENT).filter(Traces::isValid);
+        return traceparent(members(event));
     }
 
-    private static Optional<String> member(RecordedEvent event, String name) {
-        return MetadataFields.read(event.metadata())
-                .map(fields -> fields.get(name))
-                .filter(value -> !value.isEmpty());
+    private static Optional<String> traceparent(Map<String, String> members) {
+        return member(members, TRACEPARENT).filter(Traces::isValid);
+    }
+
+    private static Map<String, String> members(RecordedEvent event) {
+        return MetadataFields.read(event.metadata()).orElse(Map.of());
+    }
+
+    private static Optional<String> member(Map<String, String> members, String name) {
+        return Optional.ofNullable(members.get(name)).filter(value -> !value.isEmpty());
     }
 }
