@@ -12,8 +12,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /// Keeps the newest snapshot of each stream in `$snapshot/NAME`, under the stream's partition key.
-/// A snapshot is a stored entry of the [AggregateCache], and is checked like one. No failure
-/// reaches the caller, who can always read the events instead. Thread-safe.
+/// A snapshot is a stored entry of the [AggregateCache], and is checked like one. Failures are only
+/// logged, since the events can always be read instead. Thread-safe.
 final class AggregateSnapshots<S> {
     private static final System.Logger LOG = System.getLogger(Aggregates.class.getName());
 
@@ -45,7 +45,7 @@ final class AggregateSnapshots<S> {
     /// {@return the newest snapshot of a stream, if it has this format} Blocks.
     Optional<KnownAggregate<S>> find(Source.OneStream subject) {
         try {
-            return client.read(Source.stream(nameOf(subject), keyOf(subject)))
+            return client.read(Source.stream(nameOf(subject), subject.partitionKey()))
                     .backward()
                     .first()
                     .flatMap(this::decode);
@@ -92,7 +92,7 @@ final class AggregateSnapshots<S> {
         try {
             CompletableFuture<?> unused =
                     client.append(nameOf(subject))
-                            .partitionKey(keyOf(subject))
+                            .partitionKey(subject.partitionKey())
                             .expectRevision(known.revision())
                             .event(encode(known))
                             .sendAsync()
@@ -125,10 +125,6 @@ final class AggregateSnapshots<S> {
 
     private static String nameOf(Source.OneStream subject) {
         return ReservedNames.SNAPSHOT_PREFIX + subject.stream();
-    }
-
-    private static String keyOf(Source.OneStream subject) {
-        return subject.partitionKey().isEmpty() ? subject.stream() : subject.partitionKey();
     }
 
     /// Logs the first failure of each kind. A conflict only means that the state is outdated.
