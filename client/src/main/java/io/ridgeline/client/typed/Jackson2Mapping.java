@@ -16,7 +16,7 @@ import java.io.UncheckedIOException;
 
 /// JSON through Jackson 2.
 ///
-/// It never loads a class whose name is in the JSON, whatever the mapper allows: default typing is
+/// A name in the JSON never loads a class, even if the mapper would allow it: default typing is
 /// off, and `@JsonTypeInfo` with class names and values of type `Class` are refused.
 public final class Jackson2Mapping implements JsonMapping {
     private static final String NO_CLASSES = "no class is loaded by a name in an event";

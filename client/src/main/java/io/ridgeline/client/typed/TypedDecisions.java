@@ -67,7 +67,7 @@ public final class TypedDecisions<S, E> {
 
     /// {@return a view whose events get ids that follow from that of a command} The command can
     /// then be repeated after an [io.ridgeline.client.IndeterminateException] or a restart, and
-    /// takes effect once. A repeat succeeds with the latest state, whatever it decides.
+    /// takes effect once. A repeat succeeds with the latest state, even if its decision differs.
     ///
     /// @param id unique among the commands on a stream, such as a request's `Idempotency-Key`
     public TypedDecisions<S, E> withCommandId(String id) {

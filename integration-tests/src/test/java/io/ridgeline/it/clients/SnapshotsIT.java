@@ -37,7 +37,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/// The snapshots of aggregates on a real node, for a writer who is limited to some streams.
+/// The snapshots of aggregates on a real node, for a writer with access to only some streams.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SnapshotsIT {
     private static final Duration PATIENCE = Duration.ofMinutes(1);

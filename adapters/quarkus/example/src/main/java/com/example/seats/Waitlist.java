@@ -40,7 +40,7 @@ public class Waitlist {
         return EventTypes.of(Event.class).ignoring("Reminded");
     }
 
-    /// Adds a guest, and tells the place in the list and the guests who were greeted so far.
+    /// Adds a guest. The response has the guest's place in the list, and all greeted guests.
     @POST
     public String join(@PathParam("show") String show, String guest) {
         TypedResult<Integer, Event> result =

@@ -130,7 +130,7 @@ public final class PendingScan {
     }
 
     /// The notice of an erasure is in the newest partition, but its record can be in an ancestor,
-    /// whose replica here may lag. A reader who knows the notice must not get the content.
+    /// whose replica here may lag. A read that includes the notice must not return the content.
     ///
     /// @return whether it has requested further read indexes
     private boolean requestErasuresInAncestors(ScanPlan ready, ScanRequest.End end) {
