@@ -4,7 +4,7 @@
 
   <groupId>io.ridgeline</groupId>
   <artifactId>ridgeline-parent</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>0.4.0</version>
   <packaging>pom</packaging>
   <name>Ridgeline</name>
   <description>A distributed, quorum-replicated, partitioned event store</description>
