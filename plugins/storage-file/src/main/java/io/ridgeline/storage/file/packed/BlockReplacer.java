@@ -41,6 +41,7 @@ public final class BlockReplacer {
 
     private long end;
     private long syncedEnd;
+    private boolean followsInterruption;
 
     /// The size of the file before this work; -1 once the directory may name new blocks.
     private long unchangedEnd;
@@ -95,6 +96,7 @@ public final class BlockReplacer {
     /// changed, and all bytes that no intact block uses. They are written even if they look right,
     /// since the system also shows data whose sync has failed.
     public void addRemains() {
+        followsInterruption = true;
         List<BlockAddress> used = new ArrayList<>();
         for (int number = 0; number < pages.size(); number++) {
             for (BlockAddress row : pages.get(number).rows()) {
@@ -130,11 +132,25 @@ public final class BlockReplacer {
 
     /// Makes the directory name the new blocks. From then on, readers must open the file again.
     public void writeDirectory() throws IOException {
+        if (followsInterruption) {
+            rewriteCopiesThatWereRead();
+        }
         file.sync();
         unchangedEnd = -1;
         // The copy that was read is known to be intact, so it comes last.
         writePages(1);
         writePages(0);
+    }
+
+    /// After a failed sync, a copy can be intact in the page cache and torn on the disk, so that
+    /// the other one is the last. Writing the same bytes again mends it, and cannot harm it.
+    private void rewriteCopiesThatWereRead() throws IOException {
+        for (int number : changedPages) {
+            PackedFile.Page read = packed.page(number);
+            if (!read.rows().getFirst().isLost()) {
+                file.write(BlockAddress.encode(read.rows()), label.pageAt(read.copy(), number));
+            }
+        }
     }
 
     /// @param flip 1 for the copies that were not read, 0 for the others
