@@ -1,5 +1,6 @@
 package io.ridgeline.client;
 
+import java.lang.System.Logger.Level;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.ridgeline.api.v1.SubscribeFrame;
@@ -27,6 +28,8 @@ import org.jspecify.annotations.Nullable;
 /// handler throws an exception, when retrying cannot help, or when the partition of a
 /// [Source#partition] ends: see [#done]. Other sources follow splits and merges.
 public final class Subscription implements AutoCloseable {
+    private static final System.Logger LOG = System.getLogger(Subscription.class.getName());
+
     private final Feed feed;
     private final Cursor cursor;
     private final EventHandler handler;
@@ -49,6 +52,7 @@ public final class Subscription implements AutoCloseable {
     private volatile String checkpoint = "";
     private volatile Position position;
     private volatile boolean closing;
+    private volatile boolean isWatched;
     private volatile @Nullable Thread runner;
 
     /// Whether the handler needs no notice of a trim before the next event.
@@ -110,18 +114,31 @@ public final class Subscription implements AutoCloseable {
             feed.close();
             done.complete(null);
         } catch (MalformedProtoException | InvalidProtocolBufferException e) {
-            feed.close();
-            done.completeExceptionally(RidgelineException.malformed(e, Outcome.NOTHING_HAPPENED));
+            fail(RidgelineException.malformed(e, Outcome.NOTHING_HAPPENED));
         } catch (FailureException e) {
-            feed.close();
-            done.completeExceptionally(RidgelineException.of(e.failure()));
+            fail(RidgelineException.of(e.failure()));
         } catch (Throwable e) {
             // The exception of the handler is the result of the subscription.
-            feed.close();
-            done.completeExceptionally(e);
+            fail(e);
         } finally {
             hasPosition.complete(false);
             hasCheckpoint.complete(false);
+        }
+    }
+
+    private void fail(Throwable failure) {
+        feed.close();
+        done.completeExceptionally(failure);
+        if (!(failure instanceof RidgelineException known && known.code() == ErrorCode.CANCELLED)) {
+            // The failure may come before the program has had the time to call `done`.
+            CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS)
+                    .execute(() -> logUnlessWatched(failure));
+        }
+    }
+
+    private void logUnlessWatched(Throwable failure) {
+        if (!isWatched && !closing) {
+            LOG.log(Level.ERROR, "a subscription has ended, and delivers no more events", failure);
         }
     }
 
@@ -323,7 +340,9 @@ public final class Subscription implements AutoCloseable {
 
     /// {@return completes when the subscription has ended} If it was not closed, it fails with the
     /// exception of the handler or with a [RidgelineException]. No handler runs afterwards.
+    /// If the program never calls this method, the failure is logged.
     public CompletableFuture<Void> done() {
+        isWatched = true;
         return done;
     }
 

@@ -1,5 +1,6 @@
 package io.ridgeline.client;
 
+import java.util.logging.Logger;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -291,6 +292,30 @@ class SubscriptionTest {
                     .get(10, TimeUnit.SECONDS);
             return new Followed(events, subscription.position());
         }
+    }
+
+    @Test
+    void logsAFailureOnlyIfNobodyWatches() {
+        List<String> logged = new CopyOnWriteArrayList<>();
+        Logger log = Logger.getLogger(Subscription.class.getName());
+        log.setFilter(record -> !logged.add(String.valueOf(record.getThrown().getMessage())));
+        try {
+            client.append("failing").event("T", "1").send();
+            Subscription watched = failWith("watched");
+            await().until(() -> watched.done().isDone());
+            failWith("unwatched");
+
+            await().until(() -> logged.contains("unwatched"));
+            assertThat(logged).doesNotContain("watched");
+        } finally {
+            log.setFilter(null);
+        }
+    }
+
+    private Subscription failWith(String message) {
+        return client.subscribe(Source.stream("failing")).start(_ -> {
+            throw new IllegalStateException(message);
+        });
     }
 
     @Test
