@@ -49,6 +49,7 @@ public final class Comparison implements Callable<Integer> {
                     Map.entry("--order", List.of("--seconds", "--previous")),
                     Map.entry("--groups", List.of("--seconds")),
                     Map.entry("--snapshots", List.of("--seconds")),
+                    Map.entry("--bulk", List.of("--seconds")),
                     Map.entry("--http", List.of("--seconds", "--warm-up")),
                     Map.entry("--searches", List.of("--in-postgres")),
                     Map.entry("--retention", List.of("--in-postgres")),
@@ -201,6 +202,11 @@ public final class Comparison implements Callable<Integer> {
     boolean onlySnapshots;
 
     @Option(
+            names = "--bulk",
+            description = "Only compare bulk appends and a replay with PostgreSQL. Prints a table.")
+    boolean onlyBulk;
+
+    @Option(
             names = "--previous",
             paramLabel = "CHECKOUT",
             description =
@@ -307,6 +313,9 @@ public final class Comparison implements Callable<Integer> {
         if (onlySnapshots) {
             inNewFolder(
                     (_, folder) -> System.out.print(SnapshotsTable.measure(root, folder, seconds)));
+        }
+        if (onlyBulk) {
+            inNewFolder((_, folder) -> System.out.print(BulkTable.measure(root, folder, seconds)));
         }
         if (onlyOrder) {
             inNewFolder((_, folder) ->

@@ -27,6 +27,9 @@ import picocli.CommandLine.Parameters;
         description =
                 "Measures applications while one of three hosts is sick. Needs root, gcc, iproute2 and nftables. Exits with 1 if a target is missed.")
 public final class FaultTable implements Callable<Integer> {
+    /// The last line of a complete table.
+    public static final String LEGEND = "The figures are the p99 in ms, from second 10 of a fault on.";
+
     private static final long SECOND = 1_000_000_000;
 
     @Option(names = "--checkout", required = true, hidden = true)
@@ -93,7 +96,7 @@ public final class FaultTable implements Callable<Integer> {
         for (HostFault fault : all) {
             isMet &= measure(fault, hosts, client, java, kurrentDb);
         }
-        System.out.println("\nThe figures are the p99 in ms, from second 10 of a fault on.");
+        System.out.println("\n" + LEGEND);
         return isMet ? 0 : 1;
     }
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Measures how long calls take when a coordinator is killed, and when a cluster starts. The times
-/// are printed for `docs/reference/performance.md`, but not checked. More rounds:
+/// are printed for `docs/operating/sick-hosts.md`, but not checked. More rounds:
 /// `-Dit.failover.rounds=20`.
 @Tag("ci")
 class FailoverIT {

@@ -1,0 +1,119 @@
+package io.ridgeline.benchmarks.report;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.sun.management.OperatingSystemMXBean;
+import io.ridgeline.benchmarks.faults.FaultTable;
+import io.ridgeline.benchmarks.process.Processes;
+import io.ridgeline.benchmarks.report.BarChart.Scale;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Runs the benchmarks of the performance page, and replaces its tables and charts. It writes
+/// nothing unless all have run, so that the page never mixes two runs.
+public final class Report {
+    private static final List<Section> SECTIONS =
+            List.of(
+                    new Section("commands", "--commands --warm-up 20", toPostgres("One node")),
+                    new Section(
+                            "replicated",
+                            "--commands --warm-up 20 --nodes 3",
+                            toPostgres("Three nodes")),
+                    new Section(
+                            "calls",
+                            "--calls --seconds 3 --warm-up 6",
+                            new BarChart(
+                                    "Calls per second, as a ratio to UmaDB",
+                                    Scale.RATIO,
+                                    "connections",
+                                    List.of("KurrentDB's protocol", "gRPC", "HTTP"))),
+                    new Section("bulk", "--bulk --seconds 3", null),
+                    new Section("snapshots", "--snapshots --seconds 2", null),
+                    new Section("groups", "--groups --seconds 2", null),
+                    new Section(
+                            "faults",
+                            "--faults --seconds 20 --rest 10",
+                            new BarChart(
+                                    "The p99 in ms while one of three hosts is sick",
+                                    Scale.MILLISECONDS,
+                                    "",
+                                    List.of("command", "delivery to the group"))));
+
+    /// @param options those of `benchmarks/run`
+    private record Section(String name, String options, @Nullable BarChart chart) {}
+
+    private Report() {}
+
+    private static BarChart toPostgres(String nodes) {
+        return new BarChart(
+                nodes + ": commands per second, as a ratio to PostgreSQL",
+                Scale.RATIO,
+                "callers",
+                List.of("ratio"));
+    }
+
+    /// @param arguments the root of the checkout
+    public static void main(String[] arguments) throws IOException, InterruptedException {
+        Path root = Path.of(arguments[0]);
+        Path file = root.resolve("docs/reference/performance.md");
+        Page page = new Page(Files.readString(file)).with("run", describe(root));
+        Map<Path, String> charts = new LinkedHashMap<>();
+        for (Section section : SECTIONS) {
+            Table table = measure(root, section).without("target");
+            String content =
+                    "```sh\nbenchmarks/run %s\n```\n\n%s"
+                            .formatted(section.options(), table.toMarkdown());
+            BarChart chart = section.chart();
+            if (chart != null) {
+                String image = "images/performance-" + section.name() + ".svg";
+                charts.put(root.resolve("docs").resolve(image), chart.draw(table));
+                content += "\n![%s](../%s)\n".formatted(chart.title(), image);
+            }
+            page = page.with(section.name(), content);
+        }
+        for (Map.Entry<Path, String> chart : charts.entrySet()) {
+            Files.writeString(chart.getKey(), chart.getValue());
+        }
+        Files.writeString(file, page.text());
+        System.out.println("Wrote " + file + ". Check its text, and the README, against the new figures.");
+    }
+
+    private static String describe(Path root) throws IOException {
+        OperatingSystemMXBean system =
+                ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
+        // The commit is left out, since the page itself is committed later.
+        String version =
+                Processes.run(List.of(root.resolve("ridgeline").toString(), "--version"))
+                        .replaceAll("(?s)\\D*(\\S+).*", "$1");
+        return "The figures are from one run of Ridgeline %s with Java %d, on %s with %d cores and %.0f GiB of memory.\n"
+                .formatted(
+                        version,
+                        Runtime.version().feature(),
+                        system.getName(),
+                        system.getAvailableProcessors(),
+                        system.getTotalMemorySize() / (double) (1 << 30));
+    }
+
+    private static Table measure(Path root, Section section)
+            throws IOException, InterruptedException {
+        System.err.println("== benchmarks/run " + section.options());
+        List<String> command = new ArrayList<>(List.of(section.options().split(" ", -1)));
+        command.addFirst(root.resolve("benchmarks/run").toString());
+        Process process =
+                new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
+        String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+        System.out.print(output);
+        // --faults also exits with 1 after a complete table, if it has missed a target.
+        if (process.waitFor() != 0 && !output.contains(FaultTable.LEGEND)) {
+            throw new IOException("benchmarks/run " + section.options() + " has failed");
+        }
+        return Table.parse(output);
+    }
+}
