@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// At most one disk is wiped per run, because losing two of a partition's three replicas may lose
 /// data.
-final class Nemesis {
+public final class Nemesis {
     private final LocalCluster cluster;
     private final NetworkProxy network;
     private final Random random;
@@ -34,9 +34,13 @@ final class Nemesis {
 
     private final @Nullable NodeDatabase database;
     private final Map<Fault, Integer> injected = new EnumMap<>(Fault.class);
+    private final List<Fault> possible = new ArrayList<>(List.of(Fault.values()));
+
+    /// The node whose process is never ended; 0 for none.
+    private int survivor;
 
     /// The kinds of faults.
-    enum Fault {
+    public enum Fault {
         KILL,
         KILL_THE_COORDINATOR,
         KILL_ALL,
@@ -66,6 +70,15 @@ final class Nemesis {
                     Fault.LOSSY_LINKS,
                     Fault.SLOW_DISK);
 
+    private static final Set<Fault> ENDING_THE_VICTIM =
+            EnumSet.of(
+                    Fault.KILL,
+                    Fault.KILL_THE_COORDINATOR,
+                    Fault.STOP_IN_ORDER,
+                    Fault.SHIFT_A_CLOCK,
+                    Fault.FILL_A_DISK,
+                    Fault.WIPE_ONE);
+
     private static final Set<Fault> ONLY_WITH_A_DATABASE =
             EnumSet.of(Fault.KILL_THE_DATABASE, Fault.CUT_OFF_THE_DATABASE);
 
@@ -73,7 +86,9 @@ final class Nemesis {
     private static final Set<Fault> ONLY_WITH_MORE_THAN_THREE_NODES =
             EnumSet.of(Fault.KILL_TWO, Fault.CUT_IN_TWO);
 
-    Nemesis(
+    /// @param disks the disks that can be filled, by node number
+    /// @param database the database of a node, if one has any
+    public Nemesis(
             LocalCluster cluster,
             NetworkProxy network,
             Map<Integer, TmpfsDisk> disks,
@@ -85,39 +100,53 @@ final class Nemesis {
         this.database = database;
         this.random = random;
         this.nodes = cluster.numbers().size();
-    }
-
-    /// Injects faults for about the given time, and repairs everything at the end.
-    void injectFaults(Duration howLong) throws Exception {
-        long end = System.nanoTime() + howLong.toNanos();
-        List<Fault> all = new ArrayList<>(List.of(Fault.values()));
         if (!LocalCluster.canShiftClocks()) {
             System.out.println("chaos: clocks are not shifted, as libfaketime is not installed");
-            all.remove(Fault.SHIFT_A_CLOCK);
+            possible.remove(Fault.SHIFT_A_CLOCK);
         }
         if (!TestEnvironment.isInstalled("strace")) {
             System.out.println("chaos: disks are not slowed down, as strace is not installed");
-            all.remove(Fault.SLOW_DISK);
+            possible.remove(Fault.SLOW_DISK);
         }
         if (nodes <= 3) {
-            all.removeAll(ONLY_WITH_MORE_THAN_THREE_NODES);
+            possible.removeAll(ONLY_WITH_MORE_THAN_THREE_NODES);
         }
         if (database == null) {
-            all.removeAll(ONLY_WITH_A_DATABASE);
+            possible.removeAll(ONLY_WITH_A_DATABASE);
         }
         if (disks.isEmpty()) {
-            all.remove(Fault.FILL_A_DISK);
+            possible.remove(Fault.FILL_A_DISK);
         }
+    }
+
+    /// Never ends the process of a node, which still suffers all other faults.
+    public Nemesis sparing(int number) {
+        survivor = number;
+        return without(Fault.KILL_ALL).without(Fault.KILL_TWO);
+    }
+
+    /// Never injects a kind of fault.
+    public Nemesis without(Fault fault) {
+        possible.remove(fault);
+        return this;
+    }
+
+    /// Injects faults for about the given time, and repairs everything at the end.
+    public void injectFaults(Duration howLong) throws Exception {
+        long end = System.nanoTime() + howLong.toNanos();
         while (System.nanoTime() < end) {
             TimeUnit.MILLISECONDS.sleep(300 + random.nextInt(2_500));
-            Fault fault = all.get(random.nextInt(all.size()));
+            Fault fault = possible.get(random.nextInt(possible.size()));
             if (fault == Fault.WIPE_ONE) {
-                all.remove(fault);
+                possible.remove(fault);
             }
             int victim =
                     AT_THE_COORDINATOR.contains(fault)
                             ? cluster.coordinatorOf(0)
                             : 1 + random.nextInt(nodes);
+            if (victim == survivor && ENDING_THE_VICTIM.contains(fault)) {
+                victim = others(survivor).get(random.nextInt(nodes - 1));
+            }
             System.out.println("chaos: " + fault + " n" + victim);
             inject(fault, victim);
             injected.merge(fault, 1, Integer::sum);
@@ -126,7 +155,7 @@ final class Nemesis {
     }
 
     /// {@return the number of injected faults by kind}
-    Map<Fault, Integer> injectedFaults() {
+    public Map<Fault, Integer> injectedFaults() {
         return injected;
     }
 

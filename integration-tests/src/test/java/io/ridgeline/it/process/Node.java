@@ -1,5 +1,7 @@
 package io.ridgeline.it.process;
 
+import io.grpc.stub.MetadataUtils;
+import io.grpc.Metadata;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -37,7 +39,11 @@ public final class Node implements AutoCloseable {
     private final JsonNode ready;
     private final ManagedChannel channel;
 
-    private Node(Command.Running running, Path data, JsonNode ready) {
+    /// The headers of each call: none, or the login.
+    private final Map<String, String> headers;
+
+    private Node(Command.Running running, Path data, JsonNode ready, Map<String, String> headers) {
+        this.headers = headers;
         this.running = running;
         this.data = data;
         this.ready = ready;
@@ -86,8 +92,12 @@ public final class Node implements AutoCloseable {
 
     /// {@return another connection to the node, which the caller must close}
     public ManagedChannel newChannel() {
+        Metadata metadata = new Metadata();
+        headers.forEach((name, value) ->
+                metadata.put(Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER), value));
         return NettyChannelBuilder.forAddress("127.0.0.1", port())
                 .usePlaintext()
+                .intercept(MetadataUtils.newAttachHeadersInterceptor(metadata))
                 .maxInboundMessageSize(64 << 20)
                 .build();
     }
@@ -122,8 +132,9 @@ public final class Node implements AutoCloseable {
     /// Tests poll this, and a request of REST Assured costs far more than the node's answer.
     private String metrics() {
         URI address = URI.create("http://127.0.0.1:" + managementPort() + "/q/metrics");
-        HttpRequest request = HttpRequest.newBuilder(address).header("Accept", "*/*").build();
-        return HTTP.sendAsync(request, BodyHandlers.ofString()).join().body();
+        HttpRequest.Builder request = HttpRequest.newBuilder(address).header("Accept", "*/*");
+        headers.forEach(request::header);
+        return HTTP.sendAsync(request.build(), BodyHandlers.ofString()).join().body();
     }
 
     /// {@return the resident memory of the process, in bytes}
@@ -145,21 +156,39 @@ public final class Node implements AutoCloseable {
         if (TestEnvironment.isNative()) {
             return anonymousBytes();
         }
-        Command.of(
-                        data,
-                        Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(),
-                        Long.toString(process().pid()),
-                        "GC.run")
-                .run(Duration.ofSeconds(60));
+        jcmd("GC.run");
         double unused =
                 metric("jvm_memory_committed_bytes", "area=\"heap\"")
                         - metric("jvm_memory_used_bytes", "area=\"heap\"");
         return anonymousBytes() - (long) unused;
     }
 
+    /// {@return the JVM's table of the objects that survive a garbage collection, by class}
+    public String heapHistogram() {
+        return jcmd("GC.class_histogram").out();
+    }
+
+    private Outcome jcmd(String command) {
+        return Command.of(
+                        Objects.requireNonNull(data.toAbsolutePath().getParent()),
+                        Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(),
+                        Long.toString(process().pid()),
+                        command)
+                .run(Duration.ofSeconds(60));
+    }
+
+    /// {@return the number of threads}
+    public int threads() {
+        return entries("task");
+    }
+
     /// {@return the number of open files and sockets}
     public int openFiles() {
-        try (Stream<Path> files = Files.list(proc().resolve("fd"))) {
+        return entries("fd");
+    }
+
+    private int entries(String folder) {
+        try (Stream<Path> files = Files.list(proc().resolve(folder))) {
             return (int) files.count();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -208,6 +237,7 @@ public final class Node implements AutoCloseable {
         private final Path data;
         private final Map<String, String> environment = new HashMap<>();
         private final List<String> options = new ArrayList<>();
+        private Map<String, String> headers = Map.of();
         private Path folder;
         private int managementPort;
         private int port;
@@ -242,6 +272,7 @@ public final class Node implements AutoCloseable {
             other.folder = folder;
             other.port = port;
             other.checkout = checkout;
+            other.headers = headers;
             other.environment.putAll(environment);
             other.options.addAll(options);
             other.options.removeIf(option -> option.startsWith("-D" + key + "="));
@@ -285,6 +316,12 @@ public final class Node implements AutoCloseable {
             return with("ridgeline.health.hand-over", "false");
         }
 
+        /// Makes the channels of the [Node], and its requests for metrics, log in with a token.
+        public Launcher loggingIn(String token) {
+            headers = Map.of("authorization", "Bearer " + token);
+            return this;
+        }
+
         /// Sets the HTTP port, which is random by default.
         public Launcher managementPort(int wanted) {
             managementPort = wanted;
@@ -315,7 +352,7 @@ public final class Node implements AutoCloseable {
             try {
                 running.awaitOutput("\n");
                 JsonNode ready = Outcome.parse(running.out().lines().findFirst().orElseThrow());
-                return new Node(running, data, ready);
+                return new Node(running, data, ready, headers);
             } catch (RuntimeException | AssertionError e) {
                 running.close();
                 throw e;

@@ -1,0 +1,158 @@
+package io.ridgeline.it.soak;
+
+import java.util.ArrayList;
+import java.nio.file.Files;
+import java.io.IOException;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ridgeline.client.RidgelineClient;
+import io.ridgeline.client.Source;
+import io.ridgeline.it.chaos.Nemesis;
+import io.ridgeline.it.chaos.NetworkProxy;
+import io.ridgeline.it.chaos.NodeDatabase;
+import io.ridgeline.it.process.ByteSearch;
+import io.ridgeline.it.process.Cli;
+import io.ridgeline.it.process.LocalCluster;
+import io.ridgeline.it.process.Node;
+import io.ridgeline.it.process.Outcome;
+import io.ridgeline.spi.tck.FreePorts;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.stream.Stream;
+
+/// Three nodes with logins and enforced schemas, which begin on the previous release. One stores in
+/// PostgreSQL, and two in files with small segments that are soon packed.
+final class SoakCluster implements AutoCloseable {
+    /// After the upgrade, this node is never restarted, so that a leak adds up in it.
+    private static final int SURVIVOR = 2;
+
+    private final NetworkProxy network = new NetworkProxy();
+    private final NodeDatabase database;
+    private final LocalCluster cluster;
+    private final Endpoints endpoints;
+    private List<Path> logsOfThePreviousRelease = List.of();
+
+    SoakCluster(Path folder, Path previous) {
+        Path users = folder.resolve("users.properties");
+        String token = Cli.addUser(folder, users, Endpoints.USER, "--role", "admin");
+        database = new NodeDatabase(folder.resolve("postgres"));
+        cluster =
+                LocalCluster.of(
+                        folder,
+                        3,
+                        network::link,
+                        launcher ->
+                                launcher.release(previous)
+                                        .loggingIn(token)
+                                        .with("ridgeline.auth.users", users.toString())
+                                        .with("ridgeline.partitions", "8")
+                                        .with("ridgeline.schema.validation", "enforce")
+                                        .with("ridgeline.retention.interval", "10s")
+                                        .with("ridgeline.storage.file.segment-size", "4M"));
+        database.configure(cluster.launcher(NodeDatabase.NODE));
+        List<Integer> httpPorts = Stream.generate(FreePorts::tcp).limit(3).toList();
+        cluster.numbers()
+                .forEach(number -> cluster.launcher(number).managementPort(httpPorts.get(number - 1)));
+        endpoints = new Endpoints(folder, cluster.addresses(), httpPorts, token);
+    }
+
+    Endpoints start() throws IOException {
+        cluster.start();
+        logsOfThePreviousRelease = logs();
+        return endpoints;
+    }
+
+    Node survivor() {
+        return cluster.node(SURVIVOR);
+    }
+
+    /// Shifted clocks are left out: they stay shifted, and would pause retention.
+    Nemesis nemesis(Random random) {
+        return new Nemesis(cluster, network, Map.of(), database, random)
+                .sparing(SURVIVOR)
+                .without(Nemesis.Fault.SHIFT_A_CLOCK);
+    }
+
+    /// Upgrades one node after the other, and finishes the upgrade.
+    void upgrade() throws Exception {
+        // The oldest node gets the partitions back after each fault, so the survivor begins.
+        for (int number : List.of(SURVIVOR, 3, 1)) {
+            assertSuccess(cluster.terminate(number));
+            cluster.launcher(number)
+                    .release(null)
+                    .noticingSlowness()
+                    .with("ridgeline.storage.file.pack-after", "2m");
+            cluster.restart(number);
+            awaitReplicas();
+        }
+        assertSuccess(endpoints.run("upgrade", "finish", "--yes"));
+    }
+
+    /// Waits until every replica votes, and none is damaged or behind.
+    void awaitReplicas() throws Exception {
+        try (RidgelineClient client = endpoints.connect()) {
+            Activities.await("intact replicas", () ->
+                    client.operations().health().findings().stream()
+                            .allMatch(finding -> finding.code().equals("HOST_SICK")));
+        }
+    }
+
+    /// Requires that all replicas are equal, and that a replay has exactly the ledger.
+    void requireLedger(Ledger ledger, Activities activities) {
+        try (RidgelineClient client = endpoints.connect()) {
+            client.operations()
+                    .verifyAll(true, report -> assertThat(report.isIntact()).as("%s", report).isTrue());
+            Received replay = new Received("the replay", Received.Guarantee.ONCE_IN_ORDER, activities);
+            client.read(Source.all()).ordered().linearizable().stream()
+                    .filter(event -> event.stream().startsWith(Ledger.PREFIX))
+                    .forEach(replay::add);
+            activities.requireNoFailure();
+            replay.requireAll(ledger);
+        }
+    }
+
+    /// Stops the nodes, and requires intact storages without erased content in their files.
+    void stopAndVerify() {
+        cluster.numbers().forEach(number -> assertSuccess(cluster.terminate(number)));
+        for (int number : cluster.numbers()) {
+            assertSuccess(cluster.launcher(number).verifyStorage());
+            assertThat(ByteSearch.inFiles(cluster.disk(number), Deletions.SECRET)).isEmpty();
+        }
+    }
+
+    /// Requires that no node of this release has logged an internal error. Clients may hide one by
+    /// repeating their call.
+    void requireNoInternalError() throws IOException {
+        for (Path log : logs()) {
+            if (!logsOfThePreviousRelease.contains(log)) {
+                assertThat(Files.readAllLines(log))
+                        .filteredOn(line -> line.contains("internal error"))
+                        .as("%s", log)
+                        .isEmpty();
+            }
+        }
+    }
+
+    private List<Path> logs() throws IOException {
+        List<Path> logs = new ArrayList<>();
+        for (int number : cluster.numbers()) {
+            try (Stream<Path> files = Files.list(cluster.disk(number).resolveSibling("output"))) {
+                files.filter(file -> file.toString().endsWith(".err")).forEach(logs::add);
+            }
+        }
+        return logs;
+    }
+
+    private static void assertSuccess(Outcome outcome) {
+        assertThat(outcome.exit()).as("%s", outcome).isZero();
+    }
+
+    @Override
+    public void close() {
+        cluster.close();
+        database.close();
+        network.close();
+    }
+}
