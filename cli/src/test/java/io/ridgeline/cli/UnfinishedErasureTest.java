@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Commands against a node that has a fenced replica with one erasure, and whose receipts are those
-/// of release 7dbb59c2.
+/// of release 0.3.
 class UnfinishedErasureTest {
     private final FakeServer server = new FakeServer(new InMemoryEventStore(), "n1");
     private final List<String> changes = new CopyOnWriteArrayList<>();

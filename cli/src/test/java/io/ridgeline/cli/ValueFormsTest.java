@@ -192,6 +192,8 @@ class ValueFormsTest {
             Map.of(
                     "",
                     NATIVE,
+                    "export-0.1",
+                    NATIVE,
                     "export-96c591a",
                     NATIVE,
                     "cloudevents",

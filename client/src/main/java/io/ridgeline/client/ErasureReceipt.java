@@ -13,7 +13,7 @@ import java.util.List;
 /// @param outOfReach the places that Ridgeline cannot reach, for people
 public record ErasureReceipt(Instant time, List<NodeState> nodes, List<String> outOfReach) {
     static final String UNCHECKED_SNAPSHOTS =
-            "the snapshots of Axon 4 and Pekko, which nodes of release 7dbb59c2 neither erase nor count: until the upgrade is finished, erase the stream CONTEXT-snapshots/ID, too";
+            "the snapshots of Axon 4 and Pekko, which nodes of release 0.3 neither erase nor count: until the upgrade is finished, erase the stream CONTEXT-snapshots/ID, too";
 
     /// The progress of a node. This type may grow in later releases.
     public enum State {

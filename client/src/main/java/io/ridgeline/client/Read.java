@@ -91,7 +91,7 @@ public final class Read {
     ///
     /// The read waits for the coordinators of all partitions, and fails with
     /// [ErrorCode#QUORUM_UNAVAILABLE] if one does not answer. It fails with
-    /// [ErrorCode#UPGRADE_REQUIRED] until the upgrade from release 7dbcdf86 is finished.
+    /// [ErrorCode#UPGRADE_REQUIRED] until the upgrade from release 0.2 is finished.
     public Read ordered() {
         ordered = source instanceof Source.Everything;
         return this;

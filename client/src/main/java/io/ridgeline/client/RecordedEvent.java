@@ -199,7 +199,7 @@ public final class RecordedEvent {
 
     /// {@return the time that the server gave the event, precise to 32 µs} Unlike [#created], it
     /// never falls in the cluster order. It is empty for events that were appended before the
-    /// upgrade from release 7dbcdf86 was finished.
+    /// upgrade from release 0.2 was finished.
     public Optional<Instant> commitTime() {
         return Micros.toOptional(index().commitMicros);
     }

@@ -372,8 +372,7 @@ public final class RidgelineClient implements AutoCloseable {
     /// `operator` or `admin`.
     ///
     /// @param name its whole name
-    /// @return empty if there is none. Nodes of release 7dbcdf86 search instead, and may not find
-    ///   it
+    /// @return empty if there is none. Nodes of release 0.2 search instead, and may not find it
     public Optional<StreamPage.Summary> stream(String name) {
         ListStreamsRequest request =
                 ListStreamsRequest.newBuilder()

@@ -88,8 +88,8 @@ public final class SubscriptionBuilder {
     /// sources always have this order.
     ///
     /// While any partition has no quorum, no events arrive: see [EventHandler#onStalled]. The
-    /// subscription ends with [ErrorCode#UPGRADE_REQUIRED] until the upgrade from release 7dbcdf86
-    /// is finished.
+    /// subscription ends with [ErrorCode#UPGRADE_REQUIRED] until the upgrade from release 0.2 is
+    /// finished.
     public SubscriptionBuilder ordered() {
         ordered = source instanceof Source.Everything;
         return this;

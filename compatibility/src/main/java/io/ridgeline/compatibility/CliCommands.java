@@ -21,7 +21,9 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 record CliCommands(CommandSpec root) {
     /// Alternatives that a command checks itself, as its help lists them: `: a, b or c.`
     private static final Pattern LISTED_VALUES =
-            Pattern.compile(": ([a-z][\\w-]*(?:, [\\w-]+)* or [\\w-]+)[.;]");
+            Pattern.compile(": ([a-z][\\w-]*(?:, [\\w-]+)* or [\\w-]+(?:\\.\\d+)?)[.;]");
+
+    private static final Pattern ALIAS = Pattern.compile("Also accepts ([\\w-]+),");
 
     private static final Pattern DATE = Pattern.compile("\\d{4}-\\d\\d-\\d\\d");
 
@@ -134,10 +136,12 @@ record CliCommands(CommandSpec root) {
                 }
             }
         }
-        Matcher listed = LISTED_VALUES.matcher(String.join(" ", argument.description()));
+        String help = String.join(" ", argument.description());
+        Matcher listed = LISTED_VALUES.matcher(help);
         if (listed.find()) {
             values.addAll(List.of(listed.group(1).split(", | or ", -1)));
         }
+        ALIAS.matcher(help).results().forEach(alias -> values.add(alias.group(1)));
         return values;
     }
 

@@ -102,7 +102,7 @@ public final class RidgelineSnapshotStore extends SnapshotStore {
         }
     }
 
-    /// Finds a snapshot that 7dbcdf86 has put into a shared stream, without naming its journal.
+    /// Finds a snapshot that release 0.2 has put into a shared stream, without naming its journal.
     private Optional<RecordedEvent> findFormer(
             String persistenceId, SnapshotSelectionCriteria criteria) {
         return streams.former(persistenceId)

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// Names the streams of a snapshot store.
 ///
 /// `reference.conf` may have been resolved before the application set the context of its journal.
-/// Release 7dbcdf86 then kept the snapshots under the default context, along with those of other
+/// Release 0.2 then kept the snapshots under the default context, along with those of other
 /// applications. They are still used by entities that cannot recover without them.
 final class SnapshotStreams {
     private static final String SUFFIX = "-snapshots/";

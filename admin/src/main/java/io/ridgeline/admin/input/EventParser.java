@@ -91,8 +91,8 @@ public final class EventParser extends JsonSource {
         this.nullIsEmpty = nullIsEmpty;
     }
 
-    /// {@return a parser for the exports of release 96c591a, in which `null` stands for empty data
-    /// or metadata}
+    /// {@return a parser for the exports of release 0.1, in which `null` stands for empty data or
+    /// metadata}
     public static EventParser withNullAsEmpty(InputStream in, Timestamps timestamps)
             throws IOException {
         return new EventParser(

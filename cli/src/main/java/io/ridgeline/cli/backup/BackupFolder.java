@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The files of the backups of one cluster. Each backup has a subfolder, and is complete once that
 /// has a manifest. Files appear atomically, have a checksum, and change only in a [Scrub]. An empty
-/// file beside the subfolder reveals the loss of all of it; backups of release 7dbcdf86 have none.
+/// file beside the subfolder reveals the loss of all of it; backups of release 0.2 have none.
 ///
 /// After a prune, an empty file such as `backup-000008.first` names the first backup that counts.
 ///

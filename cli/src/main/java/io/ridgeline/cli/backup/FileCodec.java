@@ -30,7 +30,7 @@ final class FileCodec {
 
     /// The format of a file. A release refuses those that it does not know.
     enum Format {
-        /// Release 7dbcdf86 reads only this one.
+        /// Release 0.2 reads only this one.
         FIRST(1),
         /// Compressed and possibly encrypted. Transactions may have commit times.
         COMPRESSED(2);

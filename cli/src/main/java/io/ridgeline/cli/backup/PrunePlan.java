@@ -26,7 +26,7 @@ record PrunePlan(BackupChain chain, Backup first, int keptFrom, boolean hasWork)
             if (each.time().isAfter(keepFrom)) {
                 break;
             }
-            // Release 7dbcdf86 cannot read a pruned folder.
+            // Release 0.2 cannot read a pruned folder.
             if (each.isFull() && each.hasCommitTimes()) {
                 first = each;
                 keptFrom = each.number();

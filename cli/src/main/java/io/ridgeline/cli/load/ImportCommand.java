@@ -44,7 +44,7 @@ import picocli.CommandLine.Parameters;
                     + "events before it. So importing the same input again adds only new events, "
                     + "even if it has grown.",
             "The events of a stream keep their order. A stream that was trimmed before its export keeps its versions, which needs the right to trim.",
-            "In an export of release 96c591a, null means empty data or metadata. Import it with --from export-96c591a.",
+            "In an export of release 0.1, null means empty data or metadata. Import it with --from export-0.1.",
             "With --from, all events are read back and compared with the source. The password of a database can be in PGPASSWORD."
         })
 public final class ImportCommand extends ClientCommand {
@@ -60,8 +60,10 @@ public final class ImportCommand extends ClientCommand {
     @Option(
             names = "--from",
             paramLabel = "KIND",
-            description =
-                    "The kind of source: axon-jdbc, kurrentdb, cloudevents or export-96c591a.")
+            description = {
+                "The kind of source: axon-jdbc, kurrentdb, cloudevents or export-0.1.",
+                "Also accepts export-96c591a, which is the same as export-0.1."
+            })
     @Nullable String from;
 
     @Option(
@@ -157,7 +159,7 @@ public final class ImportCommand extends ClientCommand {
         switch (from) {
             case null ->
                     run(new EventParser(openFile(), timestamps, idSecret), fileName, fileSize());
-            case "export-96c591a" ->
+            case "export-0.1", "export-96c591a" ->
                     run(EventParser.withNullAsEmpty(openFile(), timestamps), fileName, fileSize());
             case "cloudevents" ->
                     run(
@@ -173,7 +175,7 @@ public final class ImportCommand extends ClientCommand {
             case "kurrentdb" -> run(new KurrentDbSource(file, isComplete), "KurrentDB", -1);
             default ->
                     throw usage(
-                            "--from must be axon-jdbc, kurrentdb, cloudevents or export-96c591a: '"
+                            "--from must be axon-jdbc, kurrentdb, cloudevents or export-0.1: '"
                                     + from
                                     + "'");
         }

@@ -40,7 +40,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// A folder with one partition, whose erased events begin with `secret`:
 ///
-/// 1. a backup of release 7dbcdf86, with a late part;
+/// 1. a backup of release 0.2, with a late part;
 /// 2. an increment, whose last event a recovery gives up;
 /// 3. a full backup after that recovery;
 /// 4. an increment with the erasure;

@@ -36,7 +36,7 @@ public final class MemberCalls {
 
     private final UnaryCalls calls;
 
-    /// The names of nodes of release 7dbcdf86, whose answers lack the header, by address.
+    /// The names of nodes of release 0.2, whose answers lack the header, by address.
     private final Map<String, String> olderNodes = new ConcurrentHashMap<>();
 
     public MemberCalls(UnaryCalls calls) {

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 /// A feed of all partitions in the cluster order: one call to any node, which fetches the
 /// partitions that it lacks.
 ///
-/// Nodes of release 7dbcdf86 ignore the request for the order. They give themselves away by
-/// messages without an opaque checkpoint, or by `NOT_REPLICA`.
+/// Nodes of release 0.2 ignore the request for the order. They give themselves away by messages
+/// without an opaque checkpoint, or by `NOT_REPLICA`.
 public final class OrderedFeed implements Feed, FeedPolicy {
     /// A newer node can answer `NOT_REPLICA` too, at the moment when a partition leaves it.
     private static final int NOT_REPLICA_MAX = 3;

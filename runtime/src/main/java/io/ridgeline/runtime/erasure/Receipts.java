@@ -45,7 +45,7 @@ final class Receipts {
                     "the names of streams, partition keys and types, and the ids, times and lengths of events",
                     "ids that are derived from content and confirm a guess of it, as those of 'ridgeline import' without --id-secret-file",
                     "for an erasure by tag, events that were trimmed before: erase those by stream or key, or with 'ridgeline backup scrub --tag'",
-                    "snapshots that were stored after the erasure or under another context than their events, or whose events a node of release 7dbb59c2 has erased",
+                    "snapshots that were stored after the erasure or under another context than their events, or whose events a node of release 0.3 has erased",
                     "free blocks of file systems and disks, snapshots of them, and swap space",
                     "PostgreSQL's WAL, its free space, and its own backups and standbys",
                     "the data folders of nodes that were removed while they were down",

@@ -50,7 +50,7 @@ final class EventLines {
                 .replaceFirst("Tag\\[key=\\$[^\\]]*\\]", "");
     }
 
-    /// The client of 96c591a returns a map, and later ones return a list.
+    /// The client of release 0.1 returns a map, and later ones return a list.
     private static String tags(Object tags) {
         return tags instanceof Map<?, ?> map
                 ? map.entrySet().stream()

@@ -5,7 +5,7 @@ import io.ridgeline.client.LayoutChange;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
 
-/// Adds to the [Workload] the features that 96c591a lacks. A feature that stores something new
+/// Adds to the [Workload] the features that release 0.1 lacks. A feature that stores something new
 /// belongs here.
 final class FeatureWorkload {
     private FeatureWorkload() {}

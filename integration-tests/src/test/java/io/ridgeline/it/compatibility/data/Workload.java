@@ -16,13 +16,13 @@ import java.util.List;
 /// The application that `compatibility/data/record` runs with the client of a release. It uses only
 /// the API of the first release.
 final class Workload {
-    /// The stream with the events that an export of 96c591a cannot represent.
+    /// The stream with the events that an export of release 0.1 cannot represent.
     static final String AMBIGUOUS = "ambiguous";
 
     private static final List<String> PARTITIONS =
             List.of("all", "partition 0", "partition 1", "partition 2", "partition 3");
 
-    /// The client of 96c591a cannot resume a stream from a position.
+    /// The client of release 0.1 cannot resume a stream from a position.
     private static final List<String> STREAMS =
             List.of("stream account-1 account-1", "stream cart-1 shop", "stream sensor sensor");
 

@@ -24,7 +24,7 @@ final class EntryTable implements AutoCloseable {
     /// small.
     private static final int BLOCK_ROWS = 32;
 
-    /// The size of the blocks that release 7dbcdf86 writes. Each release reads both.
+    /// The size of the blocks that release 0.2 writes. Each release reads both.
     private static final int LARGE_BLOCK_ROWS = 128;
 
     // Flags of a row, in the bits below the number of its events.

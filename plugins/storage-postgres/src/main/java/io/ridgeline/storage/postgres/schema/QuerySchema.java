@@ -67,7 +67,7 @@ public final class QuerySchema {
 
     private static boolean migrate(Connection connection, ConnectionPool pool, String schema)
             throws SQLException {
-        // 7dbcdf86 has run the first script without recording it.
+        // Release 0.2 has run the first script without recording it.
         boolean exists = exists(connection);
         if (!indexesFilters(connection)
                 && SqlQueries.number(connection, 0, "SELECT 1 FROM replica LIMIT 1") > 0) {
