@@ -6,7 +6,9 @@ FROM $JDK AS build
 RUN apt-get update && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends maven
 WORKDIR /build
 COPY . .
-RUN --mount=type=cache,target=/root/.m2/repository ./mvnw -B -ntp clean package -Pdist -Dquick
+# The build context has no .git, so the programs show a commit only if this argument names it.
+ARG COMMIT=unknown
+RUN --mount=type=cache,target=/root/.m2/repository ./mvnw -B -ntp clean package -Pdist -Dquick "-Dgit.commit.id=$COMMIT"
 
 FROM $JRE AS distribution
 COPY --from=build /build/dist/target/ridgeline-*.tar.gz /tmp/

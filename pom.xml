@@ -66,6 +66,9 @@
     <skipITs>${skipTests}</skipITs>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-01T00:00:00Z</project.build.outputTimestamp>
+    <!-- The commit that the programs show. "git archive" fills it in. In a clone, the profile "git" of cli and runtime replaces it.
+         Anything but a hash means that the commit is unknown. -->
+    <git.commit.id>$Format:%H$</git.commit.id>
     <maven.compiler.release>25</maven.compiler.release>
     <!-- JaCoCo prepends its agent here; Surefire and Failsafe read it late. -->
     <argLine/>
@@ -131,6 +134,8 @@
     <java-diff-utils.version>4.18</java-diff-utils.version>
     <dependency-plugin.version>3.9.0</dependency-plugin.version>
     <exec-plugin.version>3.5.1</exec-plugin.version>
+    <!-- Later versions need Maven 3.9. -->
+    <git-commit-id-plugin.version>9.2.0</git-commit-id-plugin.version>
     <shade-plugin.version>3.6.1</shade-plugin.version>
     <assembly-plugin.version>3.8.0</assembly-plugin.version>
     <license-plugin.version>2.7.1</license-plugin.version>
@@ -506,6 +511,28 @@
                 <environmentVariables>
                   <RIDGELINE_CACHES>wait</RIDGELINE_CACHES>
                 </environmentVariables>
+              </configuration>
+            </execution>
+          </executions>
+        </plugin>
+        <plugin>
+          <groupId>io.github.git-commit-id</groupId>
+          <artifactId>git-commit-id-maven-plugin</artifactId>
+          <version>${git-commit-id-plugin.version}</version>
+          <executions>
+            <execution>
+              <goals>
+                <goal>revision</goal>
+              </goals>
+              <configuration>
+                <dotGitDirectory>${project.basedir}/../.git</dotGitDirectory>
+                <useNativeGit>true</useNativeGit>
+                <includeOnlyProperties>
+                  <includeOnlyProperty>^git\.commit\.id$</includeOnlyProperty>
+                </includeOnlyProperties>
+                <injectIntoSysProperties>false</injectIntoSysProperties>
+                <failOnNoGitDirectory>false</failOnNoGitDirectory>
+                <failOnUnableToExtractRepoInfo>false</failOnUnableToExtractRepoInfo>
               </configuration>
             </execution>
           </executions>

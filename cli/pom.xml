@@ -115,7 +115,7 @@
       <resource>
         <directory>src/main/resources</directory>
       </resource>
-      <!-- Contains only version numbers. -->
+      <!-- Contains only version numbers and the commit. -->
       <resource>
         <directory>src/main/filtered</directory>
         <filtering>true</filtering>
@@ -188,6 +188,24 @@
   </build>
 
   <profiles>
+    <!-- Only in a clone of Ridgeline itself. Elsewhere, the plugin would report the commit of an enclosing repository, and in a
+         linked worktree that of the main one. -->
+    <profile>
+      <id>git</id>
+      <activation>
+        <file>
+          <exists>${basedir}/../.git/HEAD</exists>
+        </file>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>io.github.git-commit-id</groupId>
+            <artifactId>git-commit-id-maven-plugin</artifactId>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- Also builds a native executable: ./mvnw -pl cli -am -DskipTests -Dnative package -->
     <profile>
       <id>native</id>

@@ -147,7 +147,7 @@
       <resource>
         <directory>src/main/resources</directory>
       </resource>
-      <!-- Contains only the version number. -->
+      <!-- Contains only the version number and the commit. -->
       <resource>
         <directory>src/main/filtered</directory>
         <filtering>true</filtering>
@@ -198,4 +198,25 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- Only in a clone of Ridgeline itself. Elsewhere, the plugin would report the commit of an enclosing repository, and in a
+         linked worktree that of the main one. -->
+    <profile>
+      <id>git</id>
+      <activation>
+        <file>
+          <exists>${basedir}/../.git/HEAD</exists>
+        </file>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>io.github.git-commit-id</groupId>
+            <artifactId>git-commit-id-maven-plugin</artifactId>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

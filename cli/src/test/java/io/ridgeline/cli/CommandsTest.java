@@ -386,8 +386,8 @@ class CommandsTest {
                     .contains(
                             "\"members\":[{\"node\":\"n1\",\"state\":\"alive\",\"startedAt\":\"2026-11-01T00:00:00Z\",\"clientAddress\":\""
                                     + server.address()
-                                    + "\",\"protocol\":{\"min\":1,\"max\":2,\"used\":2}}]")
-                    .endsWith("}\n");
+                                    + "\",\"version\":\"1.2.3\",\"commit\":\"1a2b3c4d5e6f\",\"protocol\":{\"min\":1,\"max\":2,\"used\":2}}]")
+                    .endsWith(",\"commit\":\"1a2b3c4d5e6f\"}\n");
         }
 
         @Test
@@ -395,9 +395,9 @@ class CommandsTest {
             CommandRun run = run("status");
             assertThat(run.exit()).isZero();
             assertThat(run.out())
-                    .contains("node n1 of cluster test, version 1.2.3, ready")
+                    .contains("node n1 of cluster test, version 1.2.3 (1a2b3c4d), ready")
                     .contains("partition  coordinator  epoch  events")
-                    .containsPattern("n1 +alive +.* 2 of 1-2\n")
+                    .containsPattern("n1 +alive +.* 2 of 1-2 +1.2.3 \\(1a2b3c4d\\)\n")
                     .doesNotContain("\u001b[");
         }
     }

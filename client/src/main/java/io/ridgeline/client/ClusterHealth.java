@@ -1,5 +1,6 @@
 package io.ridgeline.client;
 
+import io.ridgeline.api.forms.Release;
 import io.ridgeline.api.v1.Fork;
 import io.ridgeline.api.v1.GetStatusResponse;
 import io.ridgeline.api.v1.LogStatus;
@@ -21,6 +22,8 @@ public final class ClusterHealth {
     /// The reports about each partition, by node.
     private final SortedMap<Integer, SortedMap<String, PartitionStatus>> reports =
             new TreeMap<>(Integer::compareUnsigned);
+
+    private final SortedMap<String, Release> releases = new TreeMap<>();
 
     /// Something that an operator should know about a partition.
     ///
@@ -49,6 +52,7 @@ public final class ClusterHealth {
     ClusterHealth(Collection<GetStatusResponse> statuses, Collection<Integer> partitions) {
         partitions.forEach(partition -> reports.put(partition, new TreeMap<>()));
         for (GetStatusResponse status : statuses) {
+            releases.put(status.getNode(), new Release(status.getVersion(), status.getCommit()));
             List<PartitionStatus> all = new ArrayList<>(status.getPartitionsList());
             if (status.hasSystemPartition()) {
                 all.add(status.getSystemPartition());
@@ -58,6 +62,24 @@ public final class ClusterHealth {
                         .put(status.getNode(), each);
             }
         }
+    }
+
+    /// {@return the version of Ridgeline that a node runs, such as `0.4.0`; empty if the node has
+    /// not answered} All releases up to 0.3 report `0.1.0-SNAPSHOT`.
+    ///
+    /// @param node its name
+    public Optional<String> version(String node) {
+        return Optional.ofNullable(releases.get(node)).map(Release::version);
+    }
+
+    /// {@return the hash of the commit that a node was built from; empty if the node has not
+    /// answered, or does not know it} Releases up to 0.3 do not know it.
+    ///
+    /// @param node its name
+    public Optional<String> commit(String node) {
+        return Optional.ofNullable(releases.get(node))
+                .map(Release::commit)
+                .filter(commit -> !commit.isEmpty());
     }
 
     /// {@return the nodes that have reported a replica of a partition, sorted}

@@ -3,6 +3,8 @@ package io.ridgeline.server;
 import io.quarkus.runtime.Quarkus;
 import io.quarkus.runtime.QuarkusApplication;
 import io.ridgeline.admin.json.JsonFields;
+import io.ridgeline.api.forms.Release;
+import io.ridgeline.runtime.config.NodeVersion;
 import io.ridgeline.runtime.node.Node;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
@@ -44,16 +46,20 @@ public final class NodeApplication implements QuarkusApplication {
         String name = node.configuration().values().node();
         String listened = node.configuration().values().host();
         String host = listened.indexOf(':') < 0 ? listened : "[" + listened + "]";
+        Release release = NodeVersion.release();
         if (json) {
             System.out.println(
                     new JsonFields()
                             .put("ready", true)
                             .put("node", name)
                             .put("port", port)
-                            .put("managementPort", managementPort));
+                            .put("managementPort", managementPort)
+                            .put("version", release.version())
+                            .putOrNull("commit", release.commit()));
         } else {
             Path data = node.configuration().dataFolder().toAbsolutePath().normalize();
-            System.out.println("Ridgeline node " + name + " is ready.");
+            System.out.println(
+                    "Ridgeline node " + name + " is ready. Version " + release.describe() + ".");
             boolean isEncrypted = node.configuration().values().tls().certificate().isPresent();
             String management =
                     (isEncrypted ? "https://" : "http://") + host + ":" + managementPort;

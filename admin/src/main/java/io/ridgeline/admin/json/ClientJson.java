@@ -1,5 +1,6 @@
 package io.ridgeline.admin.json;
 
+import io.ridgeline.api.forms.Release;
 import io.ridgeline.client.AppendResult;
 import io.ridgeline.client.ClusterHealth;
 import io.ridgeline.client.LayoutStatus;
@@ -8,9 +9,12 @@ import io.ridgeline.client.StreamPage;
 import io.ridgeline.client.StreamVersions;
 import io.ridgeline.client.UpgradeStatus;
 import java.util.List;
+import java.util.Map;
 
 /// The JSON of the client's records. The names of the fields are part of the public interface.
 public final class ClientJson {
+    private static final Release UNKNOWN_RELEASE = new Release("", "");
+
     private ClientJson() {}
 
     /// {@return the result of an append}
@@ -82,16 +86,26 @@ public final class ClientJson {
     }
 
     /// {@return the status of a node, with the findings about the cluster}
-    public static JsonFields of(NodeStatus status, List<ClusterHealth.Finding> findings) {
+    ///
+    /// @param releases the releases of the nodes that have answered, by name
+    public static JsonFields of(
+            NodeStatus status,
+            List<ClusterHealth.Finding> findings,
+            Map<String, Release> releases) {
         return new JsonFields()
                 .put("node", status.node())
                 .put("version", status.version())
                 .put("ready", status.ready())
                 .put("partitions", status.partitions(), ClientJson::of)
-                .put("members", status.members(), ClientJson::of)
+                .put(
+                        "members",
+                        status.members(),
+                        member -> of(member, releases.getOrDefault(member.node(), UNKNOWN_RELEASE)))
                 .put("cluster", status.cluster())
                 .put("warnings", status.warnings())
-                .put("findings", findings, ClientJson::of);
+                .put("findings", findings, ClientJson::of)
+                .putOrNull(
+                        "commit", releases.getOrDefault(status.node(), UNKNOWN_RELEASE).commit());
     }
 
     private static JsonFields of(NodeStatus.Partition partition) {
@@ -106,13 +120,15 @@ public final class ClientJson {
                 .putIfAny("children", partition.children());
     }
 
-    private static JsonFields of(NodeStatus.Member member) {
+    private static JsonFields of(NodeStatus.Member member, Release release) {
         JsonFields json =
                 new JsonFields()
                         .put("node", member.node())
                         .put("state", member.state())
                         .put("startedAt", member.startedAt().orElse(null))
-                        .putOrNull("clientAddress", member.clientAddress());
+                        .putOrNull("clientAddress", member.clientAddress())
+                        .putOrNull("version", release.version())
+                        .putOrNull("commit", release.commit());
         member.protocol().ifPresent(protocol -> json.put("protocol", of(protocol)));
         return json;
     }

@@ -2,6 +2,7 @@ package io.ridgeline.cli.cluster;
 
 import io.ridgeline.admin.PartitionNumbers;
 import io.ridgeline.admin.json.ClientJson;
+import io.ridgeline.api.forms.Release;
 import io.ridgeline.cli.command.MonitoringCommand;
 import io.ridgeline.cli.output.Style;
 import io.ridgeline.cli.output.Table;
@@ -34,23 +35,48 @@ public final class StatusCommand extends MonitoringCommand {
     protected void run(RidgelineClient client) {
         Terminal terminal = terminal();
 
-        NodeStatus status = client.status();
-        print(status, findings(client, status), terminal);
+        print(Report.of(client), terminal);
         while (watch && !Thread.currentThread().isInterrupted()) {
             terminal.flush();
             LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1));
-            status = client.status();
-            List<ClusterHealth.Finding> findings = findings(client, status);
+            Report report = Report.of(client);
             if (terminal.outIsTerminal() && !common.json) {
                 terminal.clearScreen();
             }
-            print(status, findings, terminal);
+            print(report, terminal);
         }
     }
 
-    private static List<ClusterHealth.Finding> findings(RidgelineClient client, NodeStatus status) {
-        // A node that is starting knows neither members nor partitions.
-        return status.members().isEmpty() ? List.of() : client.operations().health().findings();
+    /// The status of one node, and the answers of all nodes.
+    ///
+    /// @param releases by node, for those that have answered. Nodes do not tell each other their
+    ///   release.
+    private record Report(
+            NodeStatus status,
+            List<ClusterHealth.Finding> findings,
+            Map<String, Release> releases) {
+        static Report of(RidgelineClient client) {
+            NodeStatus status = client.status();
+            Map<String, Release> releases = new LinkedHashMap<>();
+            releases.put(status.node(), new Release(status.version(), ""));
+            // A node that is starting knows neither members nor partitions.
+            if (status.members().isEmpty()) {
+                return new Report(status, List.of(), releases);
+            }
+            ClusterHealth health = client.operations().health();
+            for (NodeStatus.Member member : status.members()) {
+                String node = member.node();
+                String commit = health.commit(node).orElse("");
+                health.version(node)
+                        .ifPresent(version -> releases.put(node, new Release(version, commit)));
+            }
+            return new Report(status, health.findings(), releases);
+        }
+
+        String describeRelease(String node) {
+            Release release = releases.get(node);
+            return release == null ? "-" : release.describe();
+        }
     }
 
     /// Prints one line for equal findings of several partitions.
@@ -76,9 +102,11 @@ public final class StatusCommand extends MonitoringCommand {
         });
     }
 
-    private void print(NodeStatus status, List<ClusterHealth.Finding> findings, Terminal terminal) {
+    private void print(Report report, Terminal terminal) {
+        NodeStatus status = report.status();
+        List<ClusterHealth.Finding> findings = report.findings();
         if (common.json) {
-            terminal.json(ClientJson.of(status, findings));
+            terminal.json(ClientJson.of(status, findings, report.releases()));
             return;
         }
         Style style = terminal.outStyle();
@@ -88,19 +116,20 @@ public final class StatusCommand extends MonitoringCommand {
                         + " of cluster "
                         + style.name(status.cluster())
                         + ", version "
-                        + status.version()
+                        + report.describeRelease(status.node())
                         + ", "
                         + (status.ready() ? style.good("ready") : style.bad("not ready")));
         status.warnings().forEach(warning -> terminal.line(style.bad("warning: ") + warning));
         terminal.line("");
-        Table members = new Table("member", "state", "up", "clients at", "protocol");
+        Table members = new Table("member", "state", "up", "clients at", "protocol", "version");
         for (NodeStatus.Member member : status.members()) {
             members.row(
                     member.node(),
                     member.state(),
                     member.startedAt().map(StatusCommand::age).orElse("-"),
                     member.clientAddress(),
-                    member.protocol().map(StatusCommand::protocol).orElse("-"));
+                    member.protocol().map(StatusCommand::protocol).orElse("-"),
+                    report.describeRelease(member.node()));
         }
         terminal.print(members);
         terminal.line("");

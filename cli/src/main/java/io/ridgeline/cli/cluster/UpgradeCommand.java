@@ -3,6 +3,7 @@ package io.ridgeline.cli.cluster;
 import io.ridgeline.admin.OperationContext;
 import io.ridgeline.admin.Upgrade;
 import io.ridgeline.admin.json.ClientJson;
+import io.ridgeline.api.forms.Release;
 import io.ridgeline.cli.command.ClientCommand;
 import io.ridgeline.cli.command.CommandGroup;
 import io.ridgeline.cli.command.MonitoringCommand;
@@ -45,7 +46,7 @@ public final class UpgradeCommand extends CommandGroup {
                 nodes.row(
                         node.member().node(),
                         node.member().state(),
-                        node.release(),
+                        new Release(node.release(), "").describe(),
                         node.member().protocol().map(Status::range).orElse("-"));
             }
             terminal.print(nodes);

@@ -32,6 +32,7 @@ final class FakeAdmin extends AdminGrpc.AdminImplBase {
                         .setNode(server.name)
                         .setCluster("test")
                         .setVersion("1.2.3")
+                        .setCommit("1a2b3c4d5e6f")
                         .setReady(true);
         for (int i = 0; i < InMemoryEventStore.PARTITIONS; i++) {
             if (!server.holds(i)) {

@@ -39,9 +39,16 @@ class ReproducibleBuildIT {
         run(
                 "tar -c -C '%s' --exclude=target --exclude=.git --exclude=./data . | tar -x -C '%s'"
                         .formatted(TestEnvironment.root(), copy));
+        String maven =
+                "%s/mvnw -B -ntp -Dmaven.repo.local='%s' -Dquick"
+                        .formatted(copy, System.getProperty("ridgeline.repository"));
+        // The copy lies inside the checkout, and must not take the commit of that repository.
+        run(maven + " -pl cli process-resources");
+        assertThat(commitOfCli(copy)).isEqualTo(declaredCommit(copy));
         run(
-                "%s/mvnw -B -ntp -Dmaven.repo.local='%s' -Dquick -Pdist -pl 'dist,!spi-tck' -am package"
-                        .formatted(copy, System.getProperty("ridgeline.repository")));
+                maven
+                        + " '-Dgit.commit.id=%s' -Pdist -pl 'dist,!spi-tck' -am package"
+                                .formatted(commitOfCli(TestEnvironment.root())));
         Path archive = TestEnvironment.release();
         Path first = unpack(archive, "first");
         Path second = unpack(copy.resolve("dist/target").resolve(archive.getFileName()), "second");
@@ -52,6 +59,17 @@ class ReproducibleBuildIT {
                         .formatted(SERVER, first, second));
         assertThat(checksums(second.resolve("lib").resolve(SERVER)))
                 .isEqualTo(checksums(first.resolve("lib").resolve(SERVER)));
+    }
+
+    private static String commitOfCli(Path sources) throws IOException {
+        return Files.readAllLines(
+                        sources.resolve("cli/target/classes/io/ridgeline/cli/version.txt"))
+                .get(1);
+    }
+
+    /// {@return the placeholder in the POM, or the commit that `git archive` has put in its place}
+    private static String declaredCommit(Path sources) throws IOException {
+        return Files.readString(sources.resolve("pom.xml")).split("</?git\\.commit\\.id>", -1)[1];
     }
 
     private Path unpack(Path archive, String name) throws IOException {

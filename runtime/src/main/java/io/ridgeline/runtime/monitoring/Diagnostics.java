@@ -53,9 +53,10 @@ public final class Diagnostics implements AutoCloseable {
     private static String versions() {
         StringBuilder text =
                 new StringBuilder(
-                        "ridgeline=%s\nprotocol=%d-%d\nprocessors=%d\n"
+                        "ridgeline=%s\ncommit=%s\nprotocol=%d-%d\nprocessors=%d\n"
                                 .formatted(
-                                        NodeVersion.text(),
+                                        NodeVersion.release().version(),
+                                        NodeVersion.release().commit(),
                                         Protocol.VERSIONS.min(),
                                         Protocol.VERSIONS.max(),
                                         Runtime.getRuntime().availableProcessors()));

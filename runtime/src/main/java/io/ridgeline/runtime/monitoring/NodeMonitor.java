@@ -154,7 +154,8 @@ public final class NodeMonitor {
         NodeDetails.Builder next =
                 NodeDetails.newBuilder()
                         .setNode(name)
-                        .setVersion(NodeVersion.text())
+                        .setVersion(NodeVersion.release().version())
+                        .setCommit(NodeVersion.release().commit())
                         .setCluster(running.clusterId())
                         .setStartedAtMillis(running.self().startedAt())
                         .setTimeMillis(System.currentTimeMillis())

@@ -53,7 +53,8 @@ record StatusReport(MonitoredNode node, AccessControl access) {
     private GetStatusResponse.Builder nodeStatus() {
         return GetStatusResponse.newBuilder()
                 .setNode(node.configuration().values().node())
-                .setVersion(NodeVersion.text())
+                .setVersion(NodeVersion.release().version())
+                .setCommit(NodeVersion.release().commit())
                 .setReady(node.ready().getAsBoolean())
                 .addAllWarnings(access.warnings());
     }

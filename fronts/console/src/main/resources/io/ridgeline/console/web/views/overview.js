@@ -106,12 +106,18 @@ function nodeCard(node) {
     </article>`;
 }
 
+/** Describes the release of a node as `ridgeline status` does. All releases up to 0.3 report the same version. */
+function release({ version, commit }) {
+  if (version === '0.1.0-SNAPSHOT') return '0.3 or older';
+  return commit ? `${version} (${commit.slice(0, 8)})` : version;
+}
+
 function nodeFacts({ details, findings }, lag) {
   const { disk } = details;
   const heap = details.buffers.find((buffer) => buffer.name === 'heap');
   const unreached = details.peers.filter((peer) => !peer.connected).map((peer) => peer.node);
   const notes = [
-    details.version,
+    release(details),
     `up ${duration(Math.ceil((details.timeMillis - details.startedAtMillis) / 1000))}`,
     disk?.fullInSeconds && `disk full in ${duration(disk.fullInSeconds)}`,
     unreached.length && `not connected to ${unreached.join(', ')}`,
