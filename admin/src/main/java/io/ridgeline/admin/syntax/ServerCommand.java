@@ -15,7 +15,7 @@ public enum ServerCommand {
     CLUSTER_INIT("cluster init", "FOLDER", "write a ready folder for each host"),
     CLUSTER_ADD("cluster add", "FOLDER", "write one for a further node"),
     CLUSTER_RENEW("cluster renew", "FOLDER", "issue new certificates for all nodes"),
-    USER_ADD("user add", "NAME", "add a user to a file, and print its token"),
+    USER_ADD("user add", "NAME", "add a user to a local file, and print its token"),
     DEV("dev", "", "run a cluster on this machine"),
     DEV_RESTART("dev restart", "[NODE]", "restart a node, or all that have died");
 

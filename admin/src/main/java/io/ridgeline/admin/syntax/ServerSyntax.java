@@ -26,7 +26,8 @@ public final class ServerSyntax {
                     --data DIR              data folder (./data)
                     --host A                address to listen on (127.0.0.1)
                     --port N                gRPC, for clients (8080; 0: any free port)
-                    --management-port N     console, health and metrics (9000; 0: any free port)
+                    --management-port N     HTTP; also takes writes (9000; 0: any free port). It serves the HTTP API
+                                            and the console, which can change data, and health checks and metrics
                     --node NAME             name of the node (n1)
                     --config FILE           configuration file (conf/ridgeline.properties)
                     -Dkey=value             set any key; `config show` lists them
@@ -61,6 +62,7 @@ public final class ServerSyntax {
                     -Dkey=value      set any key
                     --json           print JSON
 
+                    Without --server, this command edits a local file, even if RIDGELINE_SERVER is set.
                     With --server, the user is added to all nodes of a running cluster instead. Manage those
                     with 'ridgeline user list', 'user rotate' and 'user remove', which have their own --help.
                     """);
@@ -72,7 +74,7 @@ public final class ServerSyntax {
                     --nodes N               number of nodes, 1 to 7 (3)
                     --data DIR              folder of the cluster (./cluster); an existing one is resumed
                     --base-port N           first port (8080; 0: any free ports). Node i uses
-                                            N + 10 i (clients), + 1 (health and metrics), + 2 (other nodes)
+                                            N + 10 i (clients), + 1 (HTTP API, console), + 2 (other nodes)
                     --tls                   encrypt the connections of clients, also at later starts;
                                             clients need the file tls/ca.pem in the folder
                     -Dkey=value             set any key for all nodes, also for later starts

@@ -50,9 +50,37 @@ class CliIT {
     }
 
     @Test
+    void addingAUserToAFileWarnsThatItIgnoresTheServerVariable() {
+        Path folder = TestEnvironment.folder(CliIT.class, "user");
+
+        Outcome added =
+                Command.ridgeline(folder, "user", "add", "ann", "-Dridgeline.auth.users=users")
+                        .with("RIDGELINE_SERVER", "localhost:1")
+                        .run();
+
+        assertThat(added.exit()).as("%s", added).isZero();
+        assertThat(added.out()).hasLineCount(1);
+        assertThat(added.err())
+                .contains(
+                        "changes only the local file " + folder.resolve("users"),
+                        "repeat the command with --server localhost:1");
+        assertThat(folder.resolve("users")).content().contains("ann");
+    }
+
+    @Test
     void theVersionIsThatOfTheNode() {
-        assertThat(script.json("--version").get("version"))
-                .isEqualTo(script.json("status").get("version"));
+        JsonNode version = script.json("--version");
+        JsonNode status = script.json("status");
+
+        assertThat(version.get("version").asText())
+                .isEqualTo(System.getProperty("ridgeline.version"));
+        if (Files.exists(TestEnvironment.root().resolve(".git/HEAD"))) {
+            assertThat(version.get("commit").asText()).matches("[0-9a-f]{40,}");
+        }
+        for (String field : List.of("version", "commit")) {
+            assertThat(status.get(field)).isEqualTo(version.get(field));
+            assertThat(status.at("/members/0/" + field)).isEqualTo(version.get(field));
+        }
     }
 
     @Test

@@ -71,6 +71,7 @@ public interface RidgelineConfig {
     int port();
 
     /// The HTTP port for the HTTP API, the console, health checks and metrics; 0 for any free port.
+    /// It takes writes, so protect it like the gRPC port.
     @WithDefault("9000")
     int managementPort();
 

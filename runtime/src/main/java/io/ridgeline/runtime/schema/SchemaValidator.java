@@ -26,7 +26,7 @@ import java.util.function.Supplier;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
-/// Checks the data of appended events against their schemas, before the engine sees them (P3).
+/// Checks the data of appended events against their schemas, before the engine sees them.
 /// Thread-safe; no method blocks.
 public final class SchemaValidator implements AppendCheck {
     private static final Logger LOG = Logger.getLogger(SchemaValidator.class);

@@ -15,7 +15,7 @@ import java.util.TreeMap;
 ///
 /// @param folder the folder with its configuration, data and log
 /// @param port the port for clients
-/// @param managementPort the port for health and metrics
+/// @param managementPort the port for the HTTP API, the console, health and metrics
 /// @param clusterPort the port for other nodes
 /// @param userSettings the settings from `-D` options. They are saved, since some of them must
 ///   never change.

@@ -37,7 +37,7 @@ record DevOutput(boolean json, Path folder) {
             return;
         }
         System.out.printf("A cluster of %d nodes is ready.%n%n", nodes.size());
-        System.out.printf(ROW, "NODE", "PID", "CLIENTS", "HEALTH", "CLUSTER", "LOG");
+        System.out.printf(ROW, "NODE", "PID", "CLIENTS", "HTTP", "CLUSTER", "LOG");
         for (Supervisor.NodeProcess each : nodes) {
             DevNode node = each.node();
             System.out.printf(
