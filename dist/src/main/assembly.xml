@@ -12,6 +12,10 @@
       <fileMode>0755</fileMode>
     </file>
     <file>
+      <source>src/main/ridgeline</source>
+      <fileMode>0755</fileMode>
+    </file>
+    <file>
       <source>../server/train</source>
       <outputDirectory>lib</outputDirectory>
       <fileMode>0755</fileMode>
@@ -24,14 +28,6 @@
     <file>
       <source>../cli/target/ridgeline-cli.jar</source>
       <outputDirectory>lib</outputDirectory>
-      <fileMode>0644</fileMode>
-    </file>
-    <file>
-      <source>../CHANGELOG.md</source>
-      <fileMode>0644</fileMode>
-    </file>
-    <file>
-      <source>../LICENSE</source>
       <fileMode>0644</fileMode>
     </file>
     <file>
@@ -57,6 +53,66 @@
       <directory>../deploy</directory>
       <outputDirectory>deploy</outputDirectory>
       <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+    <!-- Every file that a page links to has the same path as in a checkout, so that the pages need no rewriting. ArchiveIT fails on
+         a link to anything else: add the file here if users need it, and otherwise write its path without a link. -->
+    <fileSet>
+      <directory>..</directory>
+      <outputDirectory>/</outputDirectory>
+      <includes>
+        <include>CHANGELOG.md</include>
+        <include>CONTRIBUTING.md</include>
+        <include>LICENSE</include>
+        <include>SECURITY.md</include>
+        <include>compatibility/releases</include>
+        <!-- The interfaces, from which users generate clients. -->
+        <include>api/src/main/proto/**</include>
+        <include>fronts/http/src/main/resources/io/ridgeline/http/openapi.json</include>
+        <include>integration-tests/src/test/resources/kurrentdb-errors.yaml</include>
+        <!-- The guides to the adapters, and the examples and settings that they explain. -->
+        <include>adapters/README.md</include>
+        <include>adapters/*/README.md</include>
+        <include>adapters/*/src/test/java/com/example/**</include>
+        <include>adapters/axon4/src/test/java/io/ridgeline/axon4/MigrationIT.java</include>
+        <include>adapters/pekko/src/main/resources/reference.conf</include>
+        <include>adapters/pekko/src/test/resources/shop-ridgeline.conf</include>
+        <include>adapters/quarkus/example/src/main/**</include>
+        <!-- docs/operating/console.md links to this folder. -->
+        <include>fronts/console/src/main/resources/io/ridgeline/console/web/**</include>
+      </includes>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+    <fileSet>
+      <directory>../examples</directory>
+      <outputDirectory>examples</outputDirectory>
+      <excludes>
+        <exclude>debian-changelogs</exclude>
+        <exclude>git-history</exclude>
+        <exclude>shop-events</exclude>
+        <!-- What building and running the examples leaves behind. -->
+        <exclude>**/target/**</exclude>
+        <exclude>**/node_modules/**</exclude>
+        <exclude>**/__pycache__/**</exclude>
+        <exclude>**/.venv/**</exclude>
+        <exclude>*/output/**</exclude>
+        <exclude>*/data/**</exclude>
+        <exclude>*/balances/**</exclude>
+        <exclude>**/*.log</exclude>
+      </excludes>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+    <fileSet>
+      <directory>../examples</directory>
+      <outputDirectory>examples</outputDirectory>
+      <includes>
+        <include>debian-changelogs</include>
+        <include>git-history</include>
+        <include>shop-events</include>
+      </includes>
+      <fileMode>0755</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>
     <fileSet>

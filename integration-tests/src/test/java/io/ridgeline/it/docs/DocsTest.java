@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 /// pages that the sources mention.
 class DocsTest {
     private static final Path ROOT = TestEnvironment.root();
+    private static final Path ARCHIVE_README = ROOT.resolve("dist/src/main/release/README.md");
 
     /// Folders that builds, nodes and tools create. Those that begin with a slash are at the root.
     private static final Set<String> IGNORED =
@@ -53,8 +54,10 @@ class DocsTest {
     void linkedFilesAndHeadingsExist() throws IOException {
         List<String> dead = new ArrayList<>();
         for (Path page : files(".md")) {
-            for (String target : find(LINK, prose(page))) {
-                if (!target.contains("://") && !exists(page, target)) {
+            // The archive has this page at its root.
+            Path place = page.equals(ARCHIVE_README) ? ROOT.resolve("README.md") : page;
+            for (String target : relativeLinks(page)) {
+                if (!exists(place, target)) {
                     dead.add(ROOT.relativize(page) + " -> " + target);
                 }
             }
@@ -145,6 +148,11 @@ class DocsTest {
             }
         }
         assertThat(found).isEmpty();
+    }
+
+    /// {@return the targets of the links on a page, except for URLs}
+    static List<String> relativeLinks(Path page) throws IOException {
+        return find(LINK, prose(page)).stream().filter(link -> !link.contains("://")).toList();
     }
 
     private static boolean exists(Path page, String link) throws IOException {

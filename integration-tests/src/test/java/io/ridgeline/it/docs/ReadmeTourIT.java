@@ -12,9 +12,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
 
-/// Runs the first commands of the README, and the tour, exactly as they are written, each in a
-/// separate directory of the project.
+/// Runs the first commands of the README, and the tour, exactly as they are written. The tour runs
+/// in the unpacked archive, outside the checkout.
 class ReadmeTourIT {
     /// Three nodes with three ports each, ten apart.
     private static final int CLUSTER_PORTS = 23;
@@ -46,16 +48,22 @@ class ReadmeTourIT {
     }
 
     @Test
-    void theTourWorksAsWritten() throws IOException {
-        Path folder = folderWithScript("tour");
-        Files.createSymbolicLink(
-                folder.resolve("examples"), TestEnvironment.root().resolve("examples"));
+    void theTourWorksAsWritten(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path outside)
+            throws IOException {
+        Path folder = TestEnvironment.unpack(TestEnvironment.release(), outside);
+        borrowCache("server/target/ridgeline-server.aot", folder);
+        borrowCache("cli/target/ridgeline-cli.aot", folder);
+        Path nativeCli = TestEnvironment.root().resolve("cli/target/ridgeline-cli");
+        if (TestEnvironment.isNative() && Files.exists(nativeCli)) {
+            Files.createSymbolicLink(folder.resolve("lib/ridgeline-cli"), nativeCli);
+        }
         int port = FreePorts.tcp();
         Outcome outcome =
                 Command.of(
                                 folder,
                                 TestEnvironment.root().resolve("integration-tests/tour").toString(),
-                                TestEnvironment.root().resolve("docs/tour.md").toString())
+                                "docs/tour.md")
+                        .with("RIDGELINE_CACHES", "off")
                         .with("RIDGELINE_PORT", Integer.toString(port))
                         .with("RIDGELINE_MANAGEMENT_PORT", Integer.toString(FreePorts.tcp()))
                         .with("RIDGELINE_SERVER", "localhost:" + port)
@@ -64,6 +72,17 @@ class ReadmeTourIT {
         System.out.println(outcome.out());
         assertThat(outcome.exit()).as("%s", outcome.err()).isZero();
         assertThat(outcome.out()).endsWith("tour: done\n");
+    }
+
+    /// Saves the minute that a training run takes. The archive has the same jars as the checkout.
+    private static void borrowCache(String name, Path release) throws IOException {
+        Path cache = TestEnvironment.root().resolve(name);
+        Path key = TestEnvironment.root().resolve(name + ".key");
+        if (Files.exists(cache) && Files.exists(key)) {
+            Path lib = release.resolve("lib");
+            Files.createSymbolicLink(lib.resolve(cache.getFileName()), cache);
+            Files.copy(key, lib.resolve(key.getFileName()));
+        }
     }
 
     private static Command readme(Path folder, String block, int httpPort) {
