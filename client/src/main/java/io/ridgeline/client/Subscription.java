@@ -1,6 +1,5 @@
 package io.ridgeline.client;
 
-import java.lang.System.Logger.Level;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.ridgeline.api.v1.SubscribeFrame;
@@ -12,6 +11,7 @@ import io.ridgeline.client.internal.Feed;
 import io.ridgeline.client.internal.OrderedFeed;
 import io.ridgeline.client.internal.OrderedPlace;
 import io.ridgeline.client.internal.PositionCodec;
+import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -339,8 +339,8 @@ public final class Subscription implements AutoCloseable {
     }
 
     /// {@return completes when the subscription has ended} If it was not closed, it fails with the
-    /// exception of the handler or with a [RidgelineException]. No handler runs afterwards.
-    /// If the program never calls this method, the failure is logged.
+    /// exception of the handler or with a [RidgelineException]. No handler runs afterwards. If the
+    /// program never calls this method, the failure is logged.
     public CompletableFuture<Void> done() {
         isWatched = true;
         return done;

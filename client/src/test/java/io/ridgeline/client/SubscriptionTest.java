@@ -1,6 +1,5 @@
 package io.ridgeline.client;
 
-import java.util.logging.Logger;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -18,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.logging.Logger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -313,9 +313,10 @@ class SubscriptionTest {
     }
 
     private Subscription failWith(String message) {
-        return client.subscribe(Source.stream("failing")).start(_ -> {
-            throw new IllegalStateException(message);
-        });
+        return client.subscribe(Source.stream("failing"))
+                .start(_ -> {
+                    throw new IllegalStateException(message);
+                });
     }
 
     @Test

@@ -28,7 +28,8 @@ import picocli.CommandLine.Parameters;
                 "Measures applications while one of three hosts is sick. Needs root, gcc, iproute2 and nftables. Exits with 1 if a target is missed.")
 public final class FaultTable implements Callable<Integer> {
     /// The last line of a complete table.
-    public static final String LEGEND = "The figures are the p99 in ms, from second 10 of a fault on.";
+    public static final String LEGEND =
+            "The figures are the p99 in ms, from second 10 of a fault on.";
 
     private static final long SECOND = 1_000_000_000;
 

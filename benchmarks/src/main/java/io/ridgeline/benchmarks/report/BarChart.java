@@ -110,8 +110,8 @@ record BarChart(String title, Scale scale, String detail, List<String> series) {
     /// A cell without a number gets no bar.
     private DoubleStream positions(Table table, List<String> row) {
         return series.stream()
-                .mapToDouble(column ->
-                        scale.position(Table.number(table.cell(row, column)).orElse(0)));
+                .mapToDouble(
+                        column -> scale.position(Table.number(table.cell(row, column)).orElse(0)));
     }
 
     @FormatMethod

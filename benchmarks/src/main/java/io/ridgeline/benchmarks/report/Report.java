@@ -82,7 +82,8 @@ public final class Report {
             Files.writeString(chart.getKey(), chart.getValue());
         }
         Files.writeString(file, page.text());
-        System.out.println("Wrote " + file + ". Check its text, and the README, against the new figures.");
+        System.out.println(
+                "Wrote " + file + ". Check its text, and the README, against the new figures.");
     }
 
     private static String describe(Path root) throws IOException {

@@ -40,7 +40,9 @@ class ReportTest {
 
     @Test
     void barsAreAsLongAsTheirFigures() {
-        assertThat(new BarChart("Rates", BarChart.Scale.RATIO, "callers", List.of("ratio")).draw(TABLE))
+        assertThat(
+                        new BarChart("Rates", BarChart.Scale.RATIO, "callers", List.of("ratio"))
+                                .draw(TABLE))
                 .containsSubsequence(
                         ">a &lt; b, callers: 1<", "width='113'", "width='450'", "width='0'");
     }

@@ -1,9 +1,11 @@
 package io.ridgeline.it.chaos;
 
+import io.ridgeline.it.process.ByteSearch;
 import io.ridgeline.it.process.Node;
 import io.ridgeline.storage.postgres.TestDatabase;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
@@ -26,6 +28,11 @@ public final class NodeDatabase implements AutoCloseable {
         settings.forEach((key, value) ->
                 launcher.environment(
                         "RIDGELINE_STORAGE_POSTGRES_" + key.toUpperCase(Locale.ROOT), value));
+    }
+
+    /// {@return the tables that contain a text}
+    public List<String> tablesWith(String text) {
+        return ByteSearch.inTables(settings, text);
     }
 
     void killAndRestart() {

@@ -83,14 +83,15 @@ public final class ByteSearch {
     /// {@return the tables of a node's schema whose dump contains one of some texts, plain or as
     /// bytes}
     public static List<String> inTables(Map<String, String> settings, String... texts) {
-        List<String> forms =
+        String hasText =
                 Stream.of(texts)
                         .flatMap(text ->
                                 Stream.of(
                                         text,
                                         HexFormat.of()
                                                 .formatHex(text.getBytes(StandardCharsets.UTF_8))))
-                        .toList();
+                        .map(form -> "strpos(t::text, '%s') > 0".formatted(form.replace("'", "''")))
+                        .reduce("false", (others, one) -> others + " OR " + one);
         try {
             List<String> found = new ArrayList<>();
             for (String table :
@@ -98,13 +99,11 @@ public final class ByteSearch {
                                     settings,
                                     "SELECT string_agg(tablename, ' ') FROM pg_tables WHERE schemaname = current_schema()")
                             .split(" ", -1)) {
-                String dump =
+                String count =
                         TestDatabase.query(
                                 settings,
-                                "SELECT coalesce(string_agg(t::text, ' '), '') FROM "
-                                        + table
-                                        + " t");
-                if (forms.stream().anyMatch(dump::contains)) {
+                                "SELECT count(*) FROM %s t WHERE %s".formatted(table, hasText));
+                if (!count.equals("0")) {
                     found.add("table " + table);
                 }
             }

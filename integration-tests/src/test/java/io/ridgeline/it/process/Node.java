@@ -1,12 +1,12 @@
 package io.ridgeline.it.process;
 
-import io.grpc.stub.MetadataUtils;
-import io.grpc.Metadata;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.MetadataUtils;
 import io.ridgeline.api.v1.AdminGrpc;
 import io.ridgeline.api.v1.AdminGrpc.AdminBlockingStub;
 import io.ridgeline.api.v1.EventStoreGrpc;
@@ -170,7 +170,7 @@ public final class Node implements AutoCloseable {
 
     private Outcome jcmd(String command) {
         return Command.of(
-                        Objects.requireNonNull(data.toAbsolutePath().getParent()),
+                        data.resolveSibling(""),
                         Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(),
                         Long.toString(process().pid()),
                         command)
@@ -185,6 +185,17 @@ public final class Node implements AutoCloseable {
     /// {@return the number of open files and sockets}
     public int openFiles() {
         return entries("fd");
+    }
+
+    /// {@return the number of open files and sockets whose path does not contain a text}
+    public int openFilesExcept(String text) {
+        return (int)
+                Command.of(data.resolveSibling(""), "ls", "-l", proc() + "/fd")
+                        .run()
+                        .out()
+                        .lines()
+                        .filter(line -> line.contains(" -> ") && !line.contains(text))
+                        .count();
     }
 
     private int entries(String folder) {

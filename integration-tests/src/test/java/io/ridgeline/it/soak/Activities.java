@@ -38,18 +38,22 @@ final class Activities implements AutoCloseable {
     /// Runs a step again and again, with random pauses of the given mean.
     void repeat(String name, Duration pause, Step step) {
         Random random = new Random(seeds.nextLong());
-        threads.add(Thread.ofPlatform().daemon().name(name).start(() -> {
-            try {
-                do {
-                    step.run(random);
-                    steps.merge(name, 1L, Long::sum);
-                } while (!finishing.await(
-                        (long) (pause.toNanos() * (0.5 + random.nextDouble())),
-                        TimeUnit.NANOSECONDS));
-            } catch (Exception | AssertionError e) {
-                fail(name, e);
-            }
-        }));
+        threads.add(
+                Thread.ofPlatform()
+                        .daemon()
+                        .name(name)
+                        .start(() -> {
+                            try {
+                                do {
+                                    step.run(random);
+                                    steps.merge(name, 1L, Long::sum);
+                                } while (!finishing.await(
+                                        (long) (pause.toNanos() * (0.5 + random.nextDouble())),
+                                        TimeUnit.NANOSECONDS));
+                            } catch (Exception | AssertionError e) {
+                                fail(name, e);
+                            }
+                        }));
     }
 
     /// Records a failure, which ends the test at its next check.

@@ -5,18 +5,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ridgeline.api.v1.UserInfo;
 import io.ridgeline.client.AccessDeniedException;
-import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.LayoutChange;
+import io.ridgeline.client.Lineage;
 import io.ridgeline.client.RidgelineClient;
-import io.ridgeline.client.RidgelineException;
 import io.ridgeline.client.Source;
 import io.ridgeline.client.Users;
 import io.ridgeline.it.process.ByteSearch;
+import io.ridgeline.it.process.Cli;
+import io.ridgeline.it.process.Node;
 import io.ridgeline.it.process.Outcome;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
 
@@ -25,6 +28,7 @@ final class Chores implements AutoCloseable {
     private static final String BACKUPS = "backups";
     private static final String USER = "auditor";
     private static final int FULL_BACKUP_EVERY = 6;
+    private static final int WRONG_USAGE = 2;
 
     private final Endpoints endpoints;
     private final RidgelineClient client;
@@ -36,7 +40,9 @@ final class Chores implements AutoCloseable {
         client = endpoints.connect();
         partitions = client.lineage().live().size();
         client.users()
-                .add(UserInfo.newBuilder().setName(USER).addRoles("reader").build(), Users.newToken());
+                .add(
+                        UserInfo.newBuilder().setName(USER).addRoles("reader").build(),
+                        Users.newToken());
         activities.repeat("backup", Duration.ofMinutes(5), _ -> backUp());
         activities.repeat("split or merge", Duration.ofMinutes(6), this::splitOrMerge);
         activities.repeat("new token", Duration.ofSeconds(30), _ -> rotateToken());
@@ -46,6 +52,8 @@ final class Chores implements AutoCloseable {
     private void run(String... arguments) throws Exception {
         persistently(() -> {
             Outcome outcome = endpoints.run(arguments);
+            assertThat(outcome.exit()).as("%s", outcome).isNotEqualTo(WRONG_USAGE);
+            assertThat(outcome.err()).doesNotContain("INTERNAL", "DAMAGED");
             if (outcome.exit() != 0) {
                 System.out.println("soak: repeating " + List.of(arguments) + ": " + outcome.err());
                 throw new IOException(List.of(arguments) + ": " + outcome);
@@ -60,27 +68,26 @@ final class Chores implements AutoCloseable {
             return;
         }
         run("backup", "create", BACKUPS, "--full");
-        run("backup", "prune", BACKUPS, "--keep", "20m", "--yes");
+        pruneAndScrub();
+    }
+
+    private void pruneAndScrub() throws Exception {
+        run("backup", "prune", BACKUPS, "--keep", "20min", "--yes");
         run("backup", "scrub", BACKUPS);
     }
 
+    /// Takes the partitions with the fewest ancestors, since their generations are limited.
     private void splitOrMerge(Random random) throws Exception {
-        List<Integer> live = new ArrayList<>(persistently(client::lineage).live());
+        Lineage lineage = persistently(client::lineage);
+        List<Integer> live = new ArrayList<>(lineage.live());
         Collections.shuffle(live, random);
+        live.sort(Comparator.comparing(each -> lineage.ancestorsOf(List.of(each)).size()));
         int parent = live.getFirst();
-        // A change with an unknown outcome is repeated only while the layout is the same.
         LayoutChange change =
-                (live.size() > partitions
-                                ? LayoutChange.merge(parent, live.getLast())
-                                : LayoutChange.split(parent))
-                        .ifVersion(persistently(client.operations()::layout).version());
-        try {
-            persistently(() -> client.operations().changeLayout(change));
-        } catch (RidgelineException e) {
-            if (e.code() != ErrorCode.VERSION_CONFLICT) {
-                throw e;
-            }
-        }
+                live.size() > partitions
+                        ? LayoutChange.merge(parent, live.get(1))
+                        : LayoutChange.split(parent);
+        persistently(() -> client.operations().changeLayout(change));
         Activities.await(
                 "the end of partition " + parent,
                 () ->
@@ -92,29 +99,39 @@ final class Chores implements AutoCloseable {
     private void rotateToken() throws Exception {
         String token = Users.newToken();
         persistently(() -> client.users().rotate(USER, token, Duration.ZERO));
-        Activities.await("a login with the new token", () -> {
-            try (RidgelineClient auditor = endpoints.connect(token)) {
-                auditor.subscribe(Source.all()).fromEnd().start(_ -> {});
-                return auditor.read(Source.all()).limit(1).first().isPresent();
-            } catch (AccessDeniedException _) {
-                // A node that was cut off learns the token when it connects.
-                return false;
-            }
-        });
+        Activities.await(
+                "a login with the new token",
+                () -> {
+                    try (RidgelineClient auditor = endpoints.connect(token)) {
+                        auditor.subscribe(Source.all()).fromEnd().start(_ -> {});
+                        return auditor.read(Source.all()).limit(1).first().isPresent();
+                    } catch (AccessDeniedException _) {
+                        // A node that was cut off learns the token when it connects.
+                        return false;
+                    }
+                });
     }
 
-    /// Requires that the backups restore, and hold no erased content. Call it after the last
-    /// erasure.
-    void finish() {
-        for (String[] command :
-                List.of(
-                        new String[] {"backup", "scrub", BACKUPS},
-                        new String[] {"backup", "verify", BACKUPS, "--restore"})) {
-            Outcome outcome = endpoints.run(command);
+    /// Requires that the backups hold no erased content, and bring back a ledger that no longer
+    /// grows. Call it after the last erasure.
+    void finish(Ledger ledger, Received restored) throws Exception {
+        pruneAndScrub();
+        run("backup", "verify", BACKUPS);
+        Path folder = endpoints.folder();
+        assertThat(ByteSearch.inBackups(folder.resolve(BACKUPS), Deletions.SECRET)).isEmpty();
+        try (Node node =
+                        Node.on(folder.resolve("restored/data"))
+                                .with("ridgeline.partitions", Integer.toString(partitions))
+                                .start();
+                RidgelineClient reader = RidgelineClient.connect("127.0.0.1:" + node.port())) {
+            Outcome outcome =
+                    new Cli(folder, node.port())
+                            .command("restore", BACKUPS)
+                            .run(Duration.ofMinutes(20));
             assertThat(outcome.exit()).as("%s", outcome).isZero();
+            restored.replay(reader);
         }
-        assertThat(ByteSearch.inBackups(endpoints.folder().resolve(BACKUPS), Deletions.SECRET))
-                .isEmpty();
+        restored.requireAll(ledger);
     }
 
     @Override

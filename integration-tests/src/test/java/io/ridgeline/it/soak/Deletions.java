@@ -48,7 +48,8 @@ final class Deletions implements AutoCloseable {
     }
 
     private List<RecordedEvent> read(String stream) throws Exception {
-        return persistently(() -> client.read(Source.stream(stream)).linearizable().stream().toList());
+        return persistently(
+                () -> client.read(Source.stream(stream)).linearizable().stream().toList());
     }
 
     private void touchSession(Random random) throws Exception {
@@ -67,13 +68,15 @@ final class Deletions implements AutoCloseable {
         }
         persistently(client.trim(stream).keepLast(1)::send);
         assertThat(read(stream)).as(stream).map(RecordedEvent::version).containsExactly(2L);
-        Activities.await("the tombstone of " + stream, () -> {
-            if (client.isDeleted(stream, "")) {
-                return true;
-            }
-            client.trim(stream).tombstone().send();
-            return false;
-        });
+        Activities.await(
+                "the tombstone of " + stream,
+                () -> {
+                    if (client.isDeleted(stream, "")) {
+                        return true;
+                    }
+                    client.trim(stream).tombstone().send();
+                    return false;
+                });
     }
 
     private void replaceCustomer() throws Exception {
@@ -99,7 +102,8 @@ final class Deletions implements AutoCloseable {
     }
 
     private void awaitReceipt() throws Exception {
-        Activities.await("the receipt of an erasure", () -> client.erasures().receipt().isFinished());
+        Activities.await(
+                "the receipt of an erasure", () -> client.erasures().receipt().isFinished());
     }
 
     /// Erases the remaining customers, and requires that retention has caught up. Call it once the

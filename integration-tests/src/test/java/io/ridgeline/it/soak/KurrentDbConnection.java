@@ -20,8 +20,8 @@ final class KurrentDbConnection implements AutoCloseable {
         client = KurrentDBClient.create(endpoints.kurrentDb());
     }
 
-    /// Repeats a call until it succeeds. The client does not tell temporary errors from others,
-    /// so only a conflict ends the attempts early.
+    /// Repeats a call until it succeeds. The client does not tell temporary errors from others, so
+    /// only a conflict ends the attempts early.
     <T> T call(Function<KurrentDBClient, CompletableFuture<T>> call) throws Exception {
         return Activities.persistently(() -> {
             try {

@@ -18,6 +18,7 @@ final class Levels {
     private static final List<Limit> LIMITS =
             List.of(
                     new Limit("heap in MiB", Sample::heapMebibytes, 1.25),
+                    new Limit("resident memory in MiB", Sample::residentMebibytes, 1.2),
                     new Limit("threads", Sample::threads, 1.15),
                     new Limit("open files", Sample::files, 1.25),
                     new Limit("median latency in ms", Sample::medianMillis, 2));
@@ -26,11 +27,22 @@ final class Levels {
 
     /// The state of a node after a calm period, and the latency of commands in that period.
     record Sample(
-            double heapMebibytes, int threads, int files, double medianMillis, double p99Millis) {
+            double heapMebibytes,
+            double residentMebibytes,
+            int threads,
+            int files,
+            double medianMillis,
+            double p99Millis) {
         @Override
         public String toString() {
-            return "heap %.1f MiB, %d threads, %d files, p50 %.1f ms, p99 %.1f ms"
-                    .formatted(heapMebibytes, threads, files, medianMillis, p99Millis);
+            return "heap %.1f MiB, resident %.0f MiB, %d threads, %d files, p50 %.1f ms, p99 %.1f ms"
+                    .formatted(
+                            heapMebibytes,
+                            residentMebibytes,
+                            threads,
+                            files,
+                            medianMillis,
+                            p99Millis);
         }
     }
 

@@ -8,11 +8,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.kurrent.dbclient.ReadStreamOptions;
 import io.kurrent.dbclient.ResolvedEvent;
 import io.ridgeline.client.Delivery;
+import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.Group;
 import io.ridgeline.client.GroupMember;
 import io.ridgeline.client.ParkedSelection;
 import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RidgelineClient;
+import io.ridgeline.client.RidgelineException;
 import io.ridgeline.client.Source;
 import io.ridgeline.it.process.Outcome;
 import io.ridgeline.it.soak.Received.Guarantee;
@@ -106,28 +108,36 @@ final class Readers implements AutoCloseable {
     }
 
     private void watch(String reader, CompletableFuture<Void> done) {
-        var _ = done.exceptionally(failure -> {
-            activities.fail(reader, failure);
-            return null;
-        });
+        var _ =
+                done.exceptionally(failure -> {
+                    // Closing a client cancels its calls.
+                    if (!(failure instanceof RidgelineException e
+                            && e.code() == ErrorCode.CANCELLED)) {
+                        activities.fail(reader, failure);
+                    }
+                    return null;
+                });
     }
 
     /// Lets a new member join now and then, and closes the connection of the oldest one.
     private void startMembers(String name, Function<Group, GroupMember> start) {
         Deque<RidgelineClient> members = new ConcurrentLinkedDeque<>();
         groups.add(members);
-        activities.repeat("new member of " + name, Duration.ofSeconds(15), _ -> {
-            RidgelineClient next = endpoints.connect();
-            members.add(next);
-            persistently(() ->
-                    start.apply(
+        activities.repeat(
+                "new member of " + name,
+                Duration.ofSeconds(15),
+                _ -> {
+                    RidgelineClient next = endpoints.connect();
+                    members.add(next);
+                    Group group =
                             next.group(name)
                                     .streamPrefix(Ledger.PREFIX)
-                                    .listener(new GroupMember.Listener() {})));
-            if (members.size() > MEMBERS) {
-                members.remove().close();
-            }
-        });
+                                    .listener(new GroupMember.Listener() {});
+                    watch("a member of " + name, persistently(() -> start.apply(group)).done());
+                    if (members.size() > MEMBERS) {
+                        members.remove().close();
+                    }
+                });
     }
 
     /// Fails at the first delivery of some events, which parks them.
@@ -141,7 +151,9 @@ final class Readers implements AutoCloseable {
     /// Reads for some seconds at a random node, from the last id on, as an `EventSource` does.
     private void followOverHttp(Received received) throws InterruptedException {
         HttpRequest.Builder request =
-                endpoints.http("/events?prefix=" + Ledger.PREFIX).header("Accept", "text/event-stream");
+                endpoints
+                        .http("/events?prefix=" + Ledger.PREFIX)
+                        .header("Accept", "text/event-stream");
         if (!lastEventId.isEmpty()) {
             request.header("Last-Event-ID", lastEventId);
         }
@@ -191,7 +203,8 @@ final class Readers implements AutoCloseable {
                         .maxCount(2_000);
         for (ResolvedEvent resolved :
                 kurrentDb
-                        .call(connection -> connection.readStream("$ce-" + Ledger.CATEGORY, options))
+                        .call(connection ->
+                                connection.readStream("$ce-" + Ledger.CATEGORY, options))
                         .getEvents()) {
             assertThat(resolved.getLink().getRevision()).isEqualTo(received.count());
             received.add(

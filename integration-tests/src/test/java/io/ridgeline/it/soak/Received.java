@@ -3,6 +3,8 @@ package io.ridgeline.it.soak;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ridgeline.client.RecordedEvent;
+import io.ridgeline.client.RidgelineClient;
+import io.ridgeline.client.Source;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
@@ -30,12 +32,19 @@ final class Received {
         this.activities = activities;
     }
 
+    /// Reads all events of the ledger that a cluster has.
+    void replay(RidgelineClient client) {
+        client.read(Source.all()).ordered().linearizable().stream()
+                .filter(event -> event.stream().startsWith(Ledger.PREFIX))
+                .forEach(this::add);
+    }
+
     void add(RecordedEvent event) {
         add(event.stream(), event.version(), event.id(), event.dataText());
     }
 
-    /// Records an event. A broken promise is reported rather than thrown, since a group would
-    /// take an exception for a failure of its handler.
+    /// Records an event. A broken promise is reported rather than thrown, since a group would take
+    /// an exception for a failure of its handler.
     synchronized void add(String stream, long version, UUID id, String data) {
         Ledger.Line line = new Ledger.Line(stream, version);
         BitSet seen = versions.computeIfAbsent(stream, _ -> new BitSet());
@@ -64,6 +73,7 @@ final class Received {
 
     /// Requires exactly the events of a ledger that no longer grows.
     synchronized void requireAll(Ledger ledger) {
+        activities.requireNoFailure();
         List<String> incomplete =
                 ledger.counts().entrySet().stream()
                         .filter(each -> of(each.getKey()).nextClearBit(0) != each.getValue())

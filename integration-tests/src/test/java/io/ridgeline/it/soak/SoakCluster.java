@@ -1,12 +1,8 @@
 package io.ridgeline.it.soak;
 
-import java.util.ArrayList;
-import java.nio.file.Files;
-import java.io.IOException;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ridgeline.client.RidgelineClient;
-import io.ridgeline.client.Source;
 import io.ridgeline.it.chaos.Nemesis;
 import io.ridgeline.it.chaos.NetworkProxy;
 import io.ridgeline.it.chaos.NodeDatabase;
@@ -16,7 +12,10 @@ import io.ridgeline.it.process.LocalCluster;
 import io.ridgeline.it.process.Node;
 import io.ridgeline.it.process.Outcome;
 import io.ridgeline.spi.tck.FreePorts;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -54,7 +53,8 @@ final class SoakCluster implements AutoCloseable {
         database.configure(cluster.launcher(NodeDatabase.NODE));
         List<Integer> httpPorts = Stream.generate(FreePorts::tcp).limit(3).toList();
         cluster.numbers()
-                .forEach(number -> cluster.launcher(number).managementPort(httpPorts.get(number - 1)));
+                .forEach(number ->
+                        cluster.launcher(number).managementPort(httpPorts.get(number - 1)));
         endpoints = new Endpoints(folder, cluster.addresses(), httpPorts, token);
     }
 
@@ -83,6 +83,7 @@ final class SoakCluster implements AutoCloseable {
             cluster.launcher(number)
                     .release(null)
                     .noticingSlowness()
+                    .touchingHeap()
                     .with("ridgeline.storage.file.pack-after", "2m");
             cluster.restart(number);
             awaitReplicas();
@@ -93,33 +94,34 @@ final class SoakCluster implements AutoCloseable {
     /// Waits until every replica votes, and none is damaged or behind.
     void awaitReplicas() throws Exception {
         try (RidgelineClient client = endpoints.connect()) {
-            Activities.await("intact replicas", () ->
-                    client.operations().health().findings().stream()
-                            .allMatch(finding -> finding.code().equals("HOST_SICK")));
+            Activities.await(
+                    "intact replicas",
+                    () ->
+                            client.operations().health().findings().stream()
+                                    .allMatch(finding -> finding.code().equals("HOST_SICK")));
         }
     }
 
     /// Requires that all replicas are equal, and that a replay has exactly the ledger.
-    void requireLedger(Ledger ledger, Activities activities) {
+    void requireLedger(Ledger ledger, Received replay) {
         try (RidgelineClient client = endpoints.connect()) {
             client.operations()
-                    .verifyAll(true, report -> assertThat(report.isIntact()).as("%s", report).isTrue());
-            Received replay = new Received("the replay", Received.Guarantee.ONCE_IN_ORDER, activities);
-            client.read(Source.all()).ordered().linearizable().stream()
-                    .filter(event -> event.stream().startsWith(Ledger.PREFIX))
-                    .forEach(replay::add);
-            activities.requireNoFailure();
+                    .verifyAll(
+                            true,
+                            report -> assertThat(report.isIntact()).as("%s", report).isTrue());
+            replay.replay(client);
             replay.requireAll(ledger);
         }
     }
 
-    /// Stops the nodes, and requires intact storages without erased content in their files.
+    /// Stops the nodes, and requires intact storages without erased content.
     void stopAndVerify() {
         cluster.numbers().forEach(number -> assertSuccess(cluster.terminate(number)));
         for (int number : cluster.numbers()) {
             assertSuccess(cluster.launcher(number).verifyStorage());
             assertThat(ByteSearch.inFiles(cluster.disk(number), Deletions.SECRET)).isEmpty();
         }
+        assertThat(database.tablesWith(Deletions.SECRET)).isEmpty();
     }
 
     /// Requires that no node of this release has logged an internal error. Clients may hide one by

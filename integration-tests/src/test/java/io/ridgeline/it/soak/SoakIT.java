@@ -1,5 +1,7 @@
 package io.ridgeline.it.soak;
 
+import static io.ridgeline.it.soak.Received.Guarantee.ONCE_IN_ORDER;
+
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.SchemaDefinition;
 import io.ridgeline.it.chaos.Nemesis;
@@ -39,7 +41,8 @@ class SoakIT {
 
     @Test
     void nothingIsLostAndNothingGrows() throws Exception {
-        try (SoakCluster cluster = new SoakCluster(folder, TestEnvironment.previousReleaseOrSkip())) {
+        Path previous = TestEnvironment.previousReleaseOrSkip();
+        try (SoakCluster cluster = new SoakCluster(folder, previous)) {
             Endpoints endpoints = cluster.start();
             try (RidgelineClient client = endpoints.connect()) {
                 client.schemas()
@@ -73,9 +76,9 @@ class SoakIT {
                 readers.requireAll(ledger);
                 log("steps: " + reading.finish());
                 deletions.finish();
-                chores.finish();
+                chores.finish(ledger, new Received("the restore", ONCE_IN_ORDER, reading));
             }
-            cluster.requireLedger(ledger, reading);
+            cluster.requireLedger(ledger, new Received("the replay", ONCE_IN_ORDER, reading));
             log("every reader and replica has all %,d events".formatted(ledger.size()));
         }
     }
@@ -97,7 +100,8 @@ class SoakIT {
 
     /// Keeps each histogram, so that a growing heap can be explained.
     private void sample(Node node) throws IOException {
-        double[] millis = latencyNanos.stream().mapToDouble(nanos -> nanos / 1e6).sorted().toArray();
+        double[] millis =
+                latencyNanos.stream().mapToDouble(nanos -> nanos / 1e6).sorted().toArray();
         if (millis.length == 0) {
             throw new AssertionError("no command has succeeded in " + CALM + " without faults");
         }
@@ -108,8 +112,10 @@ class SoakIT {
         Levels.Sample sample =
                 new Levels.Sample(
                         heapBytes / (double) (1 << 20),
+                        node.anonymousBytes() / (double) (1 << 20),
                         node.threads(),
-                        node.openFiles(),
+                        // A cache keeps up to 256 segments open, which takes a day to fill.
+                        node.openFilesExcept("/segment-"),
                         millis[millis.length / 2],
                         millis[millis.length * 99 / 100]);
         levels.add(sample);

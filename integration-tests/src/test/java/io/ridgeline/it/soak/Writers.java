@@ -55,11 +55,14 @@ final class Writers implements AutoCloseable {
         this.activities = activities;
         client = endpoints.connect();
         kurrentDb = new KurrentDbConnection(endpoints);
-        start("java", 30, line -> {
-            long start = System.nanoTime();
-            loadAndAppend(line);
-            latencies.accept(System.nanoTime() - start);
-        });
+        start(
+                "java",
+                30,
+                line -> {
+                    long start = System.nanoTime();
+                    loadAndAppend(line);
+                    latencies.accept(System.nanoTime() - start);
+                });
         start("query", 200, this::appendByQuery);
         start("http", 100, this::appendOverHttp);
         start("kurrentdb", 100, this::appendAsKurrentDb);
@@ -69,11 +72,14 @@ final class Writers implements AutoCloseable {
 
     private void start(String name, int pauseMillis, Writer writer) {
         Ledger.Series series = ledger.new Series(name);
-        activities.repeat("writer " + name, Duration.ofMillis(pauseMillis), random -> {
-            Line line = series.next(random);
-            writer.append(line);
-            ledger.acknowledge(line);
-        });
+        activities.repeat(
+                "writer " + name,
+                Duration.ofMillis(pauseMillis),
+                random -> {
+                    Line line = series.next(random);
+                    writer.append(line);
+                    ledger.acknowledge(line);
+                });
     }
 
     private Append appendOf(Line line) {
@@ -83,8 +89,10 @@ final class Writers implements AutoCloseable {
     }
 
     private void loadAndAppend(Line line) throws Exception {
-        assertThat(persistently(() ->
-                        client.read(Source.stream(line.stream())).linearizable().stream().count()))
+        assertThat(
+                        persistently(() ->
+                                client.read(Source.stream(line.stream())).linearizable().stream()
+                                        .count()))
                 .as("the events before %s", line)
                 .isEqualTo(line.version());
         persistently(appendOf(line)::send);
@@ -105,7 +113,8 @@ final class Writers implements AutoCloseable {
     private void appendOverHttp(Line line) throws Exception {
         String path =
                 "/streams/%s?expect=%s"
-                        .formatted(line.stream(), line.version() == 0 ? "none" : line.version() - 1);
+                        .formatted(
+                                line.stream(), line.version() == 0 ? "none" : line.version() - 1);
         String body =
                 "{\"id\": \"%s\", \"type\": \"%s\", \"data\": %s}"
                         .formatted(line.id(), Ledger.TYPE, line.data());
@@ -147,34 +156,43 @@ final class Writers implements AutoCloseable {
                         .snapshots("1", new TextCodec())
                         .snapshotEvery(7)
                         .build();
-        start("aggregate", 100, line -> {
-            // After an unknown outcome, the event may be in the state already.
-            String state =
-                    persistently(() ->
-                            aggregates
-                                    .execute(
-                                            line.stream(),
-                                            before ->
-                                                    before.length() == line.version()
-                                                            ? List.of(line.event())
-                                                            : List.of())
-                                    .aggregate()
-                                    .state());
-            assertThat(state).as("the state after %s", line).hasSize((int) line.version() + 1);
-        });
+        start(
+                "aggregate",
+                100,
+                line -> {
+                    // After an unknown outcome, the event may be in the state already.
+                    String state =
+                            persistently(() ->
+                                    aggregates
+                                            .execute(
+                                                    line.stream(),
+                                                    before ->
+                                                            before.length() == line.version()
+                                                                    ? List.of(line.event())
+                                                                    : List.of())
+                                            .aggregate()
+                                            .state());
+                    assertThat(state)
+                            .as("the state after %s", line)
+                            .hasSize((int) line.version() + 1);
+                });
     }
 
     private void startTransactions() {
         Ledger.Series debits = ledger.new Series("debit");
         Ledger.Series credits = ledger.new Series("credit");
-        activities.repeat("writer over two keys", Duration.ofMillis(300), random -> {
-            Line debit = debits.next(random);
-            Line credit = credits.next(random);
-            AppendAcross transaction = client.appendAcross(appendOf(debit), appendOf(credit));
-            persistently(transaction::send);
-            ledger.acknowledge(debit);
-            ledger.acknowledge(credit);
-        });
+        activities.repeat(
+                "writer over two keys",
+                Duration.ofMillis(300),
+                random -> {
+                    Line debit = debits.next(random);
+                    Line credit = credits.next(random);
+                    AppendAcross transaction =
+                            client.appendAcross(appendOf(debit), appendOf(credit));
+                    persistently(transaction::send);
+                    ledger.acknowledge(debit);
+                    ledger.acknowledge(credit);
+                });
     }
 
     @Override

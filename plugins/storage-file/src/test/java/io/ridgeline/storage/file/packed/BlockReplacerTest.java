@@ -72,7 +72,8 @@ class BlockReplacerTest {
 
     private static void replace(BlockReplacer replacer, int index) throws IOException {
         BlockAddress block = replacer.blocks().get(index);
-        replacer.replace(block, List.of(new PackedRecord((int) block.key(), ByteBuffer.allocate(5))));
+        replacer.replace(
+                block, List.of(new PackedRecord((int) block.key(), ByteBuffer.allocate(5))));
     }
 
     /// Fails the last sync of a replacement, after only the first row has reached the disk.
