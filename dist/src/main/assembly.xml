@@ -78,8 +78,6 @@
         <include>adapters/pekko/src/main/resources/reference.conf</include>
         <include>adapters/pekko/src/test/resources/shop-ridgeline.conf</include>
         <include>adapters/quarkus/example/src/main/**</include>
-        <!-- docs/operating/console.md links to this folder. -->
-        <include>fronts/console/src/main/resources/io/ridgeline/console/web/**</include>
       </includes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
