@@ -59,7 +59,7 @@ public final class Report {
                 List.of("ratio"));
     }
 
-    /// @param arguments the root of the checkout
+    /// Takes the root of the checkout as its only argument.
     public static void main(String[] arguments) throws IOException, InterruptedException {
         Path root = Path.of(arguments[0]);
         Path file = root.resolve("docs/reference/performance.md");

@@ -81,7 +81,7 @@ final class Chores implements AutoCloseable {
         Lineage lineage = persistently(client::lineage);
         List<Integer> live = new ArrayList<>(lineage.live());
         Collections.shuffle(live, random);
-        live.sort(Comparator.comparing(each -> lineage.ancestorsOf(List.of(each)).size()));
+        live.sort(Comparator.comparingInt(each -> lineage.ancestorsOf(List.of(each)).size()));
         int parent = live.getFirst();
         LayoutChange change =
                 live.size() > partitions
