@@ -22,8 +22,17 @@ public final class PartitionNumbers {
         return "partition " + Integer.toUnsignedString(partition);
     }
 
-    /// {@return the numbers with ranges, such as `partitions 0-3, 7`}
+    /// {@return the numbers with ranges, such as `partitions 0-3, 7 and the system partition`}
     public static String format(List<Integer> partitions) {
+        List<Integer> others =
+                partitions.stream().filter(each -> each != LayoutStatus.SYSTEM_PARTITION).toList();
+        if (others.size() == partitions.size()) {
+            return ranges(partitions);
+        }
+        return (others.isEmpty() ? "" : ranges(others) + " and ") + "the system partition";
+    }
+
+    private static String ranges(List<Integer> partitions) {
         List<String> ranges = new ArrayList<>();
         int first = 0;
         for (int i = 0; i < partitions.size(); i++) {

@@ -44,14 +44,12 @@ public record Upgrade(
                     .map(node -> node.member().node() + ": " + node.obstacle())
                     .toList();
         }
-        SortedMap<String, List<String>> byReason = new TreeMap<>();
+        SortedMap<String, List<Integer>> byReason = new TreeMap<>();
         failures.forEach((partition, failure) ->
                 byReason.computeIfAbsent(failure.getMessage(), _ -> new ArrayList<>())
-                        .add(Integer.toUnsignedString(partition)));
+                        .add(partition));
         return byReason.entrySet().stream()
-                .map(each ->
-                        "partition %s: %s"
-                                .formatted(String.join(", ", each.getValue()), each.getKey()))
+                .map(each -> PartitionNumbers.format(each.getValue()) + ": " + each.getKey())
                 .toList();
     }
 

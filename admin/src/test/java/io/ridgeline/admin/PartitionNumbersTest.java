@@ -31,9 +31,11 @@ class PartitionNumbersTest {
     }
 
     @Test
-    void oneNumberIsInTheSingularAndUnsigned() {
+    void theSystemPartitionHasAName() {
         assertThat(PartitionNumbers.format(List.of(Integer.MIN_VALUE)))
-                .isEqualTo("partition 2147483648");
+                .isEqualTo("the system partition");
+        assertThat(PartitionNumbers.format(List.of(3, Integer.MIN_VALUE)))
+                .isEqualTo("partition 3 and the system partition");
     }
 
     @Test

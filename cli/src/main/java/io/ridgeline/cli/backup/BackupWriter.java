@@ -111,7 +111,7 @@ public final class BackupWriter {
         if (!previous.cluster().equals(point.getCluster())) {
             throw new BackupException(
                     Code.BACKUP_MISMATCH,
-                    "%s has backups of cluster %s, and this is cluster %s; back up to a new folder"
+                    "%s has backups of cluster %s, and this is cluster %s; back up to a new folder, and scrub this one with its own cluster or with --offline"
                             .formatted(folder, previous.cluster(), point.getCluster()));
         }
     }

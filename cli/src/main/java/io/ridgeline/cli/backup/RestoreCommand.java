@@ -1,5 +1,6 @@
 package io.ridgeline.cli.backup;
 
+import io.ridgeline.admin.GroupText;
 import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.cli.command.ConsentOption;
 import io.ridgeline.cli.command.Converters;
@@ -145,11 +146,9 @@ public final class RestoreCommand extends BackupSubcommand {
 
     private String describe(UserRestore users) {
         return (!addsUsers
-                        ? "%,d users of backup %d are left out; --users adds them"
-                        : dryRun
-                                ? "would add %,d users of backup %d"
-                                : "added %,d users of backup %d")
-                .formatted(users.users().size(), users.backup());
+                        ? "left out %s of backup %d; repeat the same command with --users to add them"
+                        : dryRun ? "would add %s of backup %d" : "added %s of backup %d")
+                .formatted(GroupText.counted(users.users().size(), "user"), users.backup());
     }
 
     private List<CommandTally.Shortfall> unusableBackups(BackupChain chain, RestorePlan plan) {

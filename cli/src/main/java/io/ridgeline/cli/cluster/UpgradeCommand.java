@@ -46,7 +46,7 @@ public final class UpgradeCommand extends CommandGroup {
                 nodes.row(
                         node.member().node(),
                         node.member().state(),
-                        new Release(node.release(), "").describe(),
+                        node.release().isEmpty() ? "-" : new Release(node.release(), "").describe(),
                         node.member().protocol().map(Status::range).orElse("-"));
             }
             terminal.print(nodes);
@@ -64,6 +64,16 @@ public final class UpgradeCommand extends CommandGroup {
             terminal.line("");
             if (status.isFinished()) {
                 terminal.line(style.good("finished: ") + "all logs use the newest version");
+                for (UpgradeStatus.Node node : status.nodes()) {
+                    if (node.member()
+                            .protocol()
+                            .filter(range -> range.max() < status.newestVersion())
+                            .isPresent()) {
+                        terminal.line(
+                                style.bad(node.member().node() + " is too old: ")
+                                        + "it cannot read these logs; start it with the release of the other nodes");
+                    }
+                }
                 return;
             }
             boolean blocked = false;

@@ -1,5 +1,6 @@
 package io.ridgeline.cli.events;
 
+import io.ridgeline.admin.GroupText;
 import io.ridgeline.admin.json.ErasureJson;
 import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.cli.command.Confirmation;
@@ -251,8 +252,8 @@ public final class EraseCommand extends Subcommand {
         receipt.outOfReach().forEach(place -> printLine("  " + place));
         if (remaining > 0) {
             printLine(
-                    "NOT FINISHED: %,d selected events are left; repeat the erasure."
-                            .formatted(remaining));
+                    "NOT FINISHED: the selection still has %s; repeat the erasure."
+                            .formatted(GroupText.counted(remaining, "event")));
         }
         if (receipt.isInProgress()) {
             printLine(

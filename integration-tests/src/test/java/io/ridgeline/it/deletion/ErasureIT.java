@@ -549,7 +549,7 @@ class ErasureIT {
         until(() -> assertThat(client.erasures().isFinished(request)).isTrue());
         Outcome withoutId = cli().run("erase", "--stream", "returning", "--receipt");
         assertThat(withoutId.exit()).isOne();
-        assertThat(withoutId.out()).contains("NOT FINISHED: 1 selected");
+        assertThat(withoutId.out()).contains("NOT FINISHED: the selection still has 1 event;");
         assertThatThrownBy(() -> client.erasures().erase(Erase.key("returning").withId(id)))
                 .hasMessageContaining("another selection");
         assertThat(erased("returning")).containsExactly(true, false);

@@ -174,7 +174,7 @@ class CopiesIT {
 
     @Test
     void theUsersOfTheNewestBackupComeBackOnRequest() {
-        assertThat(restored).contains("1 users of backup 2 are left out");
+        assertThat(restored).contains("left out 1 user of backup 2");
         good(targetNode, "restore", backups, position, "--users");
         assertThat(target.users().list()).map(UserInfo::getName).containsExactly("ann", "root");
         try (RidgelineClient reader = connect(targetNode, ann)) {

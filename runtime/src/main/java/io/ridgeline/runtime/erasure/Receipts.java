@@ -50,6 +50,7 @@ final class Receipts {
                     "PostgreSQL's WAL, its free space, and its own backups and standbys",
                     "the data folders of nodes that were removed while they were down",
                     "earlier backups, until 'ridgeline backup scrub', and all exports",
+                    "other clusters that were restored from a backup, such as for a drill",
                     "the copies and logs of applications");
 
     private record LastErasure(PartitionId partition, int history, long index) {}
