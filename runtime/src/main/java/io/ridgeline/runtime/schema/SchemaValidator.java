@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Predicate;
@@ -126,9 +127,7 @@ public final class SchemaValidator implements AppendCheck {
                         .mapToLong(each -> (long) each.bytes() + APPEND_OVERHEAD_BYTES)
                         .sum();
         if (!memory.tryTake(bytes)) {
-            Refusal overloaded = Refusal.overloaded("memory for appends", RETRY_AFTER_MILLIS);
-            return CompletableFuture.completedFuture(
-                    appends.stream().map(each -> each.refusedWith(overloaded)).toList());
+            return refuse(appends, Refusal.overloaded("memory for appends", RETRY_AFTER_MILLIS));
         }
         RegistryState cached = cache.state();
         boolean isComplete =
@@ -146,17 +145,28 @@ public final class SchemaValidator implements AppendCheck {
                         ? CompletableFuture.completedFuture(null)
                         : cache.refresh();
         return loaded.handleAsync(
-                (_, loadFailure) -> {
-                    try {
-                        Refusal outage =
-                                loadFailure instanceof RefusedException e ? e.refusal() : failure;
-                        RegistryState state = isComplete ? cached : cache.state();
-                        return appends.stream().map(each -> check(each, state, outage)).toList();
-                    } finally {
-                        memory.release(bytes);
-                    }
-                },
-                workers);
+                        (_, loadFailure) -> {
+                            Refusal outage =
+                                    loadFailure instanceof RefusedException e
+                                            ? e.refusal()
+                                            : failure;
+                            RegistryState state = isComplete ? cached : cache.state();
+                            return appends.stream()
+                                    .map(each -> check(each, state, outage))
+                                    .toList();
+                        },
+                        workers)
+                .whenComplete((_, _) -> memory.release(bytes))
+                .exceptionallyCompose(e ->
+                        e.getCause() instanceof RejectedExecutionException
+                                ? refuse(appends, Refusal.stopping())
+                                : CompletableFuture.failedFuture(e));
+    }
+
+    private static CompletableFuture<List<ParsedAppend>> refuse(
+            List<ParsedAppend> appends, Refusal refusal) {
+        return CompletableFuture.completedFuture(
+                appends.stream().map(each -> each.refusedWith(refusal)).toList());
     }
 
     /// @param outage why the state may lack schemas; null if it has all that the append names

@@ -125,6 +125,19 @@ class SchemaValidatorTest {
         return refusal == null ? "accepted" : refusal.code().name();
     }
 
+    /// The appends were not submitted, so their client may repeat them at another node.
+    @Test
+    void aNodeThatStopsRefusesAppendsAndFreesTheirMemory() {
+        register("equality", 1, "one");
+        SchemaValidator validator = validator(SchemaValidator.Mode.ENFORCE);
+        assertThat(outcome(validator, 1, "one")).isEqualTo("accepted");
+
+        threads.stopPools();
+
+        assertThat(outcome(validator, 1, "one")).isEqualTo("NOT_READY");
+        assertThat(memory.tryTake(10_000)).isTrue();
+    }
+
     @Test
     void onlyEventsWithSchemasNeedACheck() {
         register("equality", 1, "one");
