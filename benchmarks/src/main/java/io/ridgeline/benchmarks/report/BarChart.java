@@ -43,6 +43,7 @@ record BarChart(String title, Scale scale, String detail, List<String> series) {
         double longest =
                 table.rows().stream()
                         .flatMapToDouble(row -> positions(table, row))
+                        .filter(Double::isFinite)
                         .reduce(1, Math::max);
         double step = scale.step(longest);
         int steps = (int) Math.ceil(longest / step);
@@ -76,6 +77,14 @@ record BarChart(String title, Scale scale, String detail, List<String> series) {
                     escape(label));
             double[] positions = positions(table, row).toArray();
             for (int i = 0; i < positions.length; i++) {
+                if (Double.isNaN(positions[i])) {
+                    add(
+                            svg,
+                            "<text x='%d' y='%d'>no result</text>",
+                            LEFT + 4,
+                            y + (i + 1) * BAR - 2);
+                    continue;
+                }
                 add(
                         svg,
                         "<rect x='%d' y='%d' width='%.0f' height='%d' fill='%s'/>",
@@ -107,11 +116,11 @@ record BarChart(String title, Scale scale, String detail, List<String> series) {
         return svg + "</svg>\n";
     }
 
-    /// A cell without a number gets no bar.
+    /// A cell without a number has the position NaN.
     private DoubleStream positions(Table table, List<String> row) {
         return series.stream()
-                .mapToDouble(
-                        column -> scale.position(Table.number(table.cell(row, column)).orElse(0)));
+                .mapToDouble(column ->
+                        scale.position(Table.number(table.cell(row, column)).orElse(Double.NaN)));
     }
 
     @FormatMethod

@@ -17,7 +17,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Runs the benchmarks of the performance page, and replaces its tables and charts. It writes
-/// nothing unless all have run, so that the page never mixes two runs.
+/// nothing unless all have run, so that the page never mixes two builds. After a failure, the next
+/// run of the same build continues with the section that has failed.
 public final class Report {
     private static final List<Section> SECTIONS =
             List.of(
@@ -39,7 +40,7 @@ public final class Report {
                     new Section("groups", "--groups --seconds 2", null),
                     new Section(
                             "faults",
-                            "--faults --seconds 20 --rest 10",
+                            "--faults --seconds 20",
                             new BarChart(
                                     "The p99 in ms while one of three hosts is sick",
                                     Scale.MILLISECONDS,
@@ -64,9 +65,14 @@ public final class Report {
         Path root = Path.of(arguments[0]);
         Path file = root.resolve("docs/reference/performance.md");
         Page page = new Page(Files.readString(file)).with("run", describe(root));
+        Path results = Files.createDirectories(root.resolve("benchmarks/target/report"));
         Map<Path, String> charts = new LinkedHashMap<>();
         for (Section section : SECTIONS) {
-            Table table = measure(root, section).without("target");
+            Path result = results.resolve(section.name() + ".md");
+            if (!isOfThisBuild(result, root)) {
+                Files.writeString(result, measure(root, section).toMarkdown());
+            }
+            Table table = Table.parse(Files.readString(result)).without("target");
             String content =
                     "```sh\nbenchmarks/run %s\n```\n\n%s"
                             .formatted(section.options(), table.toMarkdown());
@@ -82,8 +88,16 @@ public final class Report {
             Files.writeString(chart.getKey(), chart.getValue());
         }
         Files.writeString(file, page.text());
+        Processes.delete(results);
         System.out.println(
                 "Wrote " + file + ". Check its text, and the README, against the new figures.");
+    }
+
+    private static boolean isOfThisBuild(Path result, Path root) throws IOException {
+        Path server = root.resolve("server/target/ridgeline-server.jar");
+        return Files.exists(result)
+                && Files.getLastModifiedTime(result).compareTo(Files.getLastModifiedTime(server))
+                        > 0;
     }
 
     private static String describe(Path root) throws IOException {

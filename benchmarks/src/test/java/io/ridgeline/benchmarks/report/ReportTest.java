@@ -44,7 +44,7 @@ class ReportTest {
                         new BarChart("Rates", BarChart.Scale.RATIO, "callers", List.of("ratio"))
                                 .draw(TABLE))
                 .containsSubsequence(
-                        ">a &lt; b, callers: 1<", "width='113'", "width='450'", "width='0'");
+                        ">a &lt; b, callers: 1<", "width='113'", "width='450'", ">no result<");
     }
 
     @Test
