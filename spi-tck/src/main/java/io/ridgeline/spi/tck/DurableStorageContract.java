@@ -725,6 +725,8 @@ public abstract class DurableStorageContract extends EventStorageContract {
                     maintain();
                 }
             }
+            // A storage may cut its log at damage if it has not yet saved that it is confirmed.
+            persist();
             storage.close();
             if (damaged == null) {
                 throw new AssertionError();
