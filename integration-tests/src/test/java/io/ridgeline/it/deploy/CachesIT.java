@@ -74,7 +74,7 @@ class CachesIT {
             // The pipe shows that the run keeps none of the command's streams open.
             String piped = "'%s' --version 2>&1 | cat".formatted(home.resolve("ridgeline"));
             assertThat(Command.of(folder, "sh", "-c", piped).run(PATIENCE).out())
-                    .matches("ridgeline \\S+\n");
+                    .matches("ridgeline \\S+( \\(\\w+\\))?\n");
             await().atMost(PATIENCE).until(() -> Files.exists(folder.resolve("runs")));
             Outcome second = ridgeline("--version").run(PATIENCE);
             assertThat(second.exit()).isZero();
