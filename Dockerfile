@@ -16,6 +16,8 @@ COPY --from=build /build/dist/target/ridgeline-*.tar.gz /tmp/
 ARG CACHES=wait
 RUN mkdir /opt/ridgeline \
     && tar -xzf /tmp/ridgeline-*.tar.gz -C /opt/ridgeline --strip-components=1 \
+    # An image needs no sources.
+    && rm -r /opt/ridgeline/adapters /opt/ridgeline/api /opt/ridgeline/examples \
     # Creates the caches for this JVM.
     && RIDGELINE_CACHES=$CACHES /opt/ridgeline/bin/ridgeline --version
 COPY server/src/main/docker/healthcheck /opt/ridgeline/bin/
