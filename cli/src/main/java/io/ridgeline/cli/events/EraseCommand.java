@@ -201,13 +201,11 @@ public final class EraseCommand extends Subcommand {
         if (result.events() == 0) {
             return "no events";
         }
-        return "%s%,d event%s in %,d stream%s (%s%s)"
+        return "%s%s in %s (%s%s)"
                 .formatted(
                         result.isLowerBound() ? "at least " : "",
-                        result.events(),
-                        result.events() == 1 ? "" : "s",
-                        result.streams(),
-                        result.streams() == 1 ? "" : "s",
+                        GroupText.counted(result.events(), "event"),
+                        GroupText.counted(result.streams(), "stream"),
                         String.join(", ", result.exampleStreams()),
                         result.streams() > result.exampleStreams().size() ? ", …" : "");
     }
