@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.DoubleStream;
 
-/// Draws columns of a [Table] as horizontal bars in SVG. The figures stay in the table.
+/// Draws columns of a [MarkdownTable] as horizontal bars in SVG. The figures stay in the table.
 ///
 /// @param detail the column that tells rows with the same first cell apart; empty for none
 /// @param series the columns that get a bar in each row
@@ -39,7 +39,7 @@ record BarChart(String title, Scale scale, String detail, List<String> series) {
         }
     }
 
-    String draw(Table table) {
+    String draw(MarkdownTable table) {
         double longest =
                 table.rows().stream()
                         .flatMapToDouble(row -> positions(table, row))
@@ -117,10 +117,11 @@ record BarChart(String title, Scale scale, String detail, List<String> series) {
     }
 
     /// A cell without a number has the position NaN.
-    private DoubleStream positions(Table table, List<String> row) {
+    private DoubleStream positions(MarkdownTable table, List<String> row) {
         return series.stream()
                 .mapToDouble(column ->
-                        scale.position(Table.number(table.cell(row, column)).orElse(Double.NaN)));
+                        scale.position(
+                                MarkdownTable.number(table.cell(row, column)).orElse(Double.NaN)));
     }
 
     @FormatMethod

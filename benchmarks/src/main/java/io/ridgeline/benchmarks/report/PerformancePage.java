@@ -2,20 +2,20 @@ package io.ridgeline.benchmarks.report;
 
 /// A page in Markdown whose measured parts stand between the lines `<!-- measured: NAME -->` and
 /// `<!-- end -->`.
-record Page(String text) {
+record PerformancePage(String text) {
     private static final String END = "<!-- end -->";
 
     /// {@return this page with another content for a part}
     ///
     /// @throws IllegalArgumentException if the page lacks the part
-    Page with(String name, String content) {
+    PerformancePage with(String name, String content) {
         String marker = "<!-- measured: " + name + " -->\n";
         int start = text.indexOf(marker);
         int end = text.indexOf(END, start);
         if (start < 0 || end < 0) {
             throw new IllegalArgumentException("the page lacks " + marker.strip() + " or its end");
         }
-        return new Page(
+        return new PerformancePage(
                 text.substring(0, start) + marker + "\n" + content + "\n" + text.substring(end));
     }
 }

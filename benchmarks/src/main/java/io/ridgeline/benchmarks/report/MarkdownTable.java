@@ -10,23 +10,23 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// A table that a benchmark has printed in Markdown.
-record Table(List<String> header, List<List<String>> rows) {
+record MarkdownTable(List<String> header, List<List<String>> rows) {
     private static final Pattern NUMBER = Pattern.compile("^\\**(\\d[\\d,]*(?:\\.\\d+)?)");
 
     /// {@return the first table in a text}
     ///
     /// @throws IllegalArgumentException if it has no rows, as after a benchmark that failed
-    static Table parse(String text) {
+    static MarkdownTable parse(String text) {
         List<List<String>> lines =
                 text.lines()
                         .dropWhile(line -> !line.startsWith("|"))
                         .takeWhile(line -> line.startsWith("|"))
-                        .map(Table::cells)
+                        .map(MarkdownTable::cells)
                         .toList();
         if (lines.size() < 3) {
             throw new IllegalArgumentException("no table in: " + text);
         }
-        return new Table(lines.getFirst(), lines.subList(2, lines.size()));
+        return new MarkdownTable(lines.getFirst(), lines.subList(2, lines.size()));
     }
 
     private static List<String> cells(String line) {
@@ -52,11 +52,11 @@ record Table(List<String> header, List<List<String>> rows) {
     }
 
     /// {@return this table without a column, if it has that}
-    Table without(String column) {
+    MarkdownTable without(String column) {
         int index = header.indexOf(column);
         return index < 0
                 ? this
-                : new Table(
+                : new MarkdownTable(
                         without(header, index),
                         rows.stream().map(row -> without(row, index)).toList());
     }

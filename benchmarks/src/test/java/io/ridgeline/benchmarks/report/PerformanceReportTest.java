@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class ReportTest {
-    private static final Table TABLE =
-            Table.parse(
+class PerformanceReportTest {
+    private static final MarkdownTable TABLE =
+            MarkdownTable.parse(
                     """
                     warming up
                     | | callers | ratio | target |
@@ -35,7 +35,8 @@ class ReportTest {
 
     @Test
     void aHeaderAloneIsNoResult() {
-        assertThatIllegalArgumentException().isThrownBy(() -> Table.parse("| a |\n| --- |\n"));
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> MarkdownTable.parse("| a |\n| --- |\n"));
     }
 
     @Test
@@ -50,7 +51,8 @@ class ReportTest {
     @Test
     void onlyTheNamedPartOfAPageIsReplaced() {
         String other = "<!-- measured: b -->\nkept\n<!-- end -->\n";
-        Page page = new Page("<!-- measured: a -->\nold\n<!-- end -->\n" + other);
+        PerformancePage page =
+                new PerformancePage("<!-- measured: a -->\nold\n<!-- end -->\n" + other);
 
         assertThat(page.with("a", "new\n").text())
                 .isEqualTo("<!-- measured: a -->\n\nnew\n\n<!-- end -->\n" + other);

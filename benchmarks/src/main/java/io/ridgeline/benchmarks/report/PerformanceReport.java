@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// Runs the benchmarks of the performance page, and replaces its tables and charts. It writes
 /// nothing unless all have run, so that the page never mixes two builds. After a failure, the next
 /// run of the same build continues with the section that has failed.
-public final class Report {
+public final class PerformanceReport {
     private static final List<Section> SECTIONS =
             List.of(
                     new Section("commands", "--commands --warm-up 20", toPostgres("One node")),
@@ -50,7 +50,7 @@ public final class Report {
     /// @param options those of `benchmarks/run`
     private record Section(String name, String options, @Nullable BarChart chart) {}
 
-    private Report() {}
+    private PerformanceReport() {}
 
     private static BarChart toPostgres(String nodes) {
         return new BarChart(
@@ -64,7 +64,8 @@ public final class Report {
     public static void main(String[] arguments) throws IOException, InterruptedException {
         Path root = Path.of(arguments[0]);
         Path file = root.resolve("docs/reference/performance.md");
-        Page page = new Page(Files.readString(file)).with("run", describe(root));
+        PerformancePage page =
+                new PerformancePage(Files.readString(file)).with("run", describe(root));
         Path results = Files.createDirectories(root.resolve("benchmarks/target/report"));
         Map<Path, String> charts = new LinkedHashMap<>();
         for (Section section : SECTIONS) {
@@ -72,7 +73,7 @@ public final class Report {
             if (!isOfThisBuild(result, root)) {
                 Files.writeString(result, measure(root, section).toMarkdown());
             }
-            Table table = Table.parse(Files.readString(result)).without("target");
+            MarkdownTable table = MarkdownTable.parse(Files.readString(result)).without("target");
             String content =
                     "```sh\nbenchmarks/run %s\n```\n\n%s"
                             .formatted(section.options(), table.toMarkdown());
@@ -116,7 +117,7 @@ public final class Report {
                         system.getTotalMemorySize() / (double) (1 << 30));
     }
 
-    private static Table measure(Path root, Section section)
+    private static MarkdownTable measure(Path root, Section section)
             throws IOException, InterruptedException {
         System.err.println("== benchmarks/run " + section.options());
         List<String> command = new ArrayList<>(List.of(section.options().split(" ", -1)));
@@ -129,6 +130,6 @@ public final class Report {
         if (process.waitFor() != 0 && !output.contains(FaultTable.LEGEND)) {
             throw new IOException("benchmarks/run " + section.options() + " has failed");
         }
-        return Table.parse(output);
+        return MarkdownTable.parse(output);
     }
 }
