@@ -171,20 +171,11 @@ class PublishedLibrariesIT {
         Path copy = Files.createDirectories(folder.resolve(name));
         String line =
                 """
-                cd "$0"
+                cd "$1"
                 find . \\( -name target -o -name node_modules -o -name .git -o -path ./data \\) -prune -o -type f -print0 \\
-                  | tar -c --null -T - | tar -x -C "$1"
+                  | tar -c --null -T - | tar -x -C "$2"
                 """;
-        succeeds(
-                Command.of(
-                        folder,
-                        "bash",
-                        "-eo",
-                        "pipefail",
-                        "-c",
-                        line,
-                        sources.toString(),
-                        copy.toString()));
+        succeeds(Command.bash(folder, line, sources.toString(), copy.toString()));
         return copy;
     }
 

@@ -31,15 +31,7 @@ class ExampleDataIT {
         Path folder = TestEnvironment.folder(ExampleDataIT.class, "node");
         try (Node node = Node.on(folder.resolve("data")).start()) {
             Outcome outcome =
-                    Command.of(
-                                    folder,
-                                    "bash",
-                                    "-eo",
-                                    "pipefail",
-                                    "-c",
-                                    COMMANDS,
-                                    "-",
-                                    root.toString())
+                    Command.bash(folder, COMMANDS, root.toString())
                             .with("RIDGELINE_SERVER", "localhost:" + node.port())
                             .run(Duration.ofMinutes(5));
 

@@ -53,6 +53,16 @@ public final class Command {
         return new Command(folder, List.of(line));
     }
 
+    /// {@return commands for Bash, which stops at the first one that fails, also within a pipe}
+    ///
+    /// @param arguments the values of `$1`, `$2` and so on
+    public static Command bash(Path folder, String commands, String... arguments) {
+        List<String> line =
+                new ArrayList<>(List.of("bash", "-eo", "pipefail", "-c", commands, "bash"));
+        line.addAll(List.of(arguments));
+        return new Command(folder, line);
+    }
+
     /// {@return the `ridgeline` script with the given arguments}
     public static Command ridgeline(Path folder, String... arguments) {
         return ridgeline(folder, List.of(arguments));

@@ -189,13 +189,20 @@ public final class Node implements AutoCloseable {
 
     /// {@return the number of open files and sockets whose path does not contain a text}
     public int openFilesExcept(String text) {
-        return (int)
-                Command.of(data.resolveSibling(""), "ls", "-l", proc() + "/fd")
-                        .run()
-                        .out()
-                        .lines()
-                        .filter(line -> line.contains(" -> ") && !line.contains(text))
-                        .count();
+        try (Stream<Path> descriptors = Files.list(proc().resolve("fd"))) {
+            return (int) descriptors.filter(each -> isOpenWithout(each, text)).count();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static boolean isOpenWithout(Path descriptor, String text) {
+        try {
+            return !Files.readSymbolicLink(descriptor).toString().contains(text);
+        } catch (IOException _) {
+            // The node has closed it since the folder was listed.
+            return false;
+        }
     }
 
     private int entries(String folder) {
