@@ -456,7 +456,7 @@ class CommandsTest {
             assertThat(good("upgrade", "status"))
                     .isEqualTo(
                             "{\"finished\":false,\"newestVersion\":2,\"nodes\":[{\"node\":\"n1\",\"state\":\"alive\",\"release\":\"1.2.3\",\"protocol\":{\"min\":1,\"max\":2,\"used\":2},\"obstacle\":null}],"
-                                    + "\"partitions\":[{\"partition\":0,\"logVersion\":1},{\"partition\":1,\"logVersion\":1},{\"partition\":2,\"logVersion\":1},{\"partition\":3,\"logVersion\":1}]}\n");
+                                    + "\"partitions\":[{\"partition\":0,\"logVersion\":1},{\"partition\":1,\"logVersion\":1},{\"partition\":2,\"logVersion\":1},{\"partition\":3,\"logVersion\":1}],\"nodesTooOld\":[]}\n");
             assertThat(run("upgrade", "status").out())
                     .containsPattern("n1 +alive +1.2.3 +1-2\n")
                     .contains("4 logs use version 1\n", "run 'ridgeline upgrade finish'");

@@ -92,4 +92,18 @@ public record UpgradeStatus(
     public boolean isFinished() {
         return isFinished(newestVersion, logVersions);
     }
+
+    /// {@return the names of the nodes whose release cannot read the logs of a finished upgrade,
+    /// sorted} Until the upgrade is finished, there are none; see [Node#obstacle()] instead.
+    public List<String> nodesTooOld() {
+        if (!isFinished()) {
+            return List.of();
+        }
+        return nodes.stream()
+                .map(Node::member)
+                .filter(member ->
+                        member.protocol().filter(range -> range.max() < newestVersion).isPresent())
+                .map(NodeStatus.Member::node)
+                .toList();
+    }
 }

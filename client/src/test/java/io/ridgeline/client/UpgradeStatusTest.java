@@ -74,6 +74,16 @@ class UpgradeStatusTest {
     }
 
     @Test
+    void aNodeOfAnEarlierReleaseIsTooOldOnceTheUpgradeIsFinished() {
+        List<NodeStatus.Member> members =
+                List.of(member("n1", "alive", 2), member("n2", "down", 1), member("n3", "down", 2));
+        NodeStatus before = report("n1", members, partition(0, 1, "n1"));
+        NodeStatus after = report("n1", members, partition(0, 2, "n1"));
+        assertThat(UpgradeStatus.of(List.of(before), Set.of(0)).nodesTooOld()).isEmpty();
+        assertThat(UpgradeStatus.of(List.of(after), Set.of(0)).nodesTooOld()).containsExactly("n2");
+    }
+
+    @Test
     void aPartitionThatNoNodeReportsIsNotFinished() {
         List<NodeStatus.Member> members =
                 List.of(member("n1", "alive", 2), member("n2", "down", 2));

@@ -156,9 +156,8 @@ public final class ClientJson {
                 .put(
                         "partitions",
                         status.logVersions().entrySet(),
-                        log ->
-                                JsonFields.partition(log.getKey())
-                                        .put("logVersion", log.getValue()));
+                        log -> JsonFields.partition(log.getKey()).put("logVersion", log.getValue()))
+                .put("nodesTooOld", status.nodesTooOld());
     }
 
     private static JsonFields of(UpgradeStatus.Node node) {

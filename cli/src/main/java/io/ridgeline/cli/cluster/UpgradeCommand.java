@@ -64,15 +64,10 @@ public final class UpgradeCommand extends CommandGroup {
             terminal.line("");
             if (status.isFinished()) {
                 terminal.line(style.good("finished: ") + "all logs use the newest version");
-                for (UpgradeStatus.Node node : status.nodes()) {
-                    if (node.member()
-                            .protocol()
-                            .filter(range -> range.max() < status.newestVersion())
-                            .isPresent()) {
-                        terminal.line(
-                                style.bad(node.member().node() + " is too old: ")
-                                        + "it cannot read these logs; start it with the release of the other nodes");
-                    }
+                for (String node : status.nodesTooOld()) {
+                    terminal.line(
+                            style.bad(node + " is too old: ")
+                                    + "it cannot read these logs; start it with the release of the other nodes");
                 }
                 return;
             }
