@@ -25,9 +25,8 @@ public record GroupDeletion(GroupStatus group) implements OperationResult {
         return "group %s ends with its checkpoint, %s and %s; its events stay"
                 .formatted(
                         group.name(),
-                        GroupText.counted(group.memberCount(), "member"),
-                        GroupText.counted(
-                                group.parkedStreams(), "parked " + GroupText.unit(group)));
+                        Plurals.counted(group.memberCount(), "member"),
+                        Plurals.counted(group.parkedStreams(), "parked " + GroupText.unit(group)));
     }
 
     @Override

@@ -38,7 +38,7 @@ public record GroupReset(GroupStatus before, GroupStart start, OptionalLong even
                         before.name(),
                         events(eventsAfter),
                         events(before.lagEvents()),
-                        GroupText.counted(
+                        Plurals.counted(
                                 before.parkedStreams(), "parked " + GroupText.unit(before)));
     }
 
@@ -47,7 +47,7 @@ public record GroupReset(GroupStatus before, GroupStart start, OptionalLong even
             return "an unknown number of events";
         }
         return (count.getAsLong() > COUNTED_MAX ? "about " : "")
-                + GroupText.counted(count.getAsLong(), "event");
+                + Plurals.counted(count.getAsLong(), "event");
     }
 
     @Override

@@ -65,9 +65,4 @@ public final class GroupText {
     public static String unit(GroupStatus group) {
         return group.isByEvent() ? "event" : "stream";
     }
-
-    /// {@return a number with its noun, such as `2 members`}
-    public static String counted(long number, String noun) {
-        return "%,d %s%s".formatted(number, noun, number == 1 ? "" : "s");
-    }
 }

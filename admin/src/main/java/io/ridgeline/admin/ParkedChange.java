@@ -91,16 +91,16 @@ public record ParkedChange(
         return (skips
                         ? "group %s continues %s after the failed event, which it never handles"
                         : "group %s continues %s with the failed event")
-                .formatted(group, GroupText.counted(streams.size(), "stream"));
+                .formatted(group, Plurals.counted(streams.size(), "stream"));
     }
 
     private String describeEvents(int selected) {
         if (!skips) {
-            return "group %s retries %s".formatted(group, GroupText.counted(selected, "event"));
+            return "group %s retries %s".formatted(group, Plurals.counted(selected, "event"));
         }
         String skipped =
                 "group %s never handles %s"
-                        .formatted(group, GroupText.counted(streams.size(), "parked event"));
+                        .formatted(group, Plurals.counted(streams.size(), "parked event"));
         return selected == streams.size()
                 ? skipped
                 : "%s; repeat the command for the other %,d"

@@ -1,6 +1,6 @@
 package io.ridgeline.cli.backup;
 
-import io.ridgeline.admin.GroupText;
+import io.ridgeline.admin.Plurals;
 import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.cli.command.ConsentOption;
 import io.ridgeline.cli.command.Converters;
@@ -148,7 +148,7 @@ public final class RestoreCommand extends BackupSubcommand {
         return (!addsUsers
                         ? "left out %s of backup %d; repeat the same command with --users to add them"
                         : dryRun ? "would add %s of backup %d" : "added %s of backup %d")
-                .formatted(GroupText.counted(users.users().size(), "user"), users.backup());
+                .formatted(Plurals.counted(users.users().size(), "user"), users.backup());
     }
 
     private List<CommandTally.Shortfall> unusableBackups(BackupChain chain, RestorePlan plan) {

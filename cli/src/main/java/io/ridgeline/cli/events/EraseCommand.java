@@ -1,6 +1,6 @@
 package io.ridgeline.cli.events;
 
-import io.ridgeline.admin.GroupText;
+import io.ridgeline.admin.Plurals;
 import io.ridgeline.admin.json.ErasureJson;
 import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.cli.command.Confirmation;
@@ -204,8 +204,8 @@ public final class EraseCommand extends Subcommand {
         return "%s%s in %s (%s%s)"
                 .formatted(
                         result.isLowerBound() ? "at least " : "",
-                        GroupText.counted(result.events(), "event"),
-                        GroupText.counted(result.streams(), "stream"),
+                        Plurals.counted(result.events(), "event"),
+                        Plurals.counted(result.streams(), "stream"),
                         String.join(", ", result.exampleStreams()),
                         result.streams() > result.exampleStreams().size() ? ", …" : "");
     }
@@ -251,7 +251,7 @@ public final class EraseCommand extends Subcommand {
         if (remaining > 0) {
             printLine(
                     "NOT FINISHED: the selection still has %s; repeat the erasure."
-                            .formatted(GroupText.counted(remaining, "event")));
+                            .formatted(Plurals.counted(remaining, "event")));
         }
         if (receipt.isInProgress()) {
             printLine(

@@ -1,6 +1,7 @@
 package io.ridgeline.cli.group;
 
 import io.ridgeline.admin.GroupText;
+import io.ridgeline.admin.Plurals;
 import io.ridgeline.admin.json.GroupJson;
 import io.ridgeline.cli.output.Table;
 import io.ridgeline.cli.output.TerminalText;
@@ -60,13 +61,13 @@ final class ShowCommand extends GroupSubcommand {
                 "retries",
                 "%s, with pauses from %s; stops at %s"
                         .formatted(
-                                GroupText.counted(group.attempts(), "attempt"),
+                                Plurals.counted(group.attempts(), "attempt"),
                                 ListCommand.duration(group.backoff()),
-                                GroupText.counted(
+                                Plurals.counted(
                                         group.parkedMax(), "parked " + GroupText.unit(group))));
         fact(
                 "parked",
-                GroupText.counted(group.parkedStreams(), GroupText.unit(group))
+                Plurals.counted(group.parkedStreams(), GroupText.unit(group))
                         + (group.retryingStreams() == 0
                                 ? ""
                                 : ", and %,d catching up".formatted(group.retryingStreams()))

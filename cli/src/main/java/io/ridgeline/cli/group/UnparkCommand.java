@@ -1,8 +1,8 @@
 package io.ridgeline.cli.group;
 
-import io.ridgeline.admin.GroupText;
 import io.ridgeline.admin.OperationContext;
 import io.ridgeline.admin.ParkedChange;
+import io.ridgeline.admin.Plurals;
 import io.ridgeline.cli.command.Confirmation;
 import io.ridgeline.client.ParkedSelection;
 import io.ridgeline.client.RidgelineClient;
@@ -100,7 +100,7 @@ abstract class UnparkCommand extends GroupSubcommand {
                             confirmation,
                             plan.change(),
                             "skip %s in group %s"
-                                    .formatted(GroupText.counted(events, "event"), name));
+                                    .formatted(Plurals.counted(events, "event"), name));
                 }
                 ParkedChange change = plan.run(context);
                 printStreams(change);

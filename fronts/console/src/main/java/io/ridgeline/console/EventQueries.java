@@ -1,6 +1,6 @@
 package io.ridgeline.console;
 
-import io.ridgeline.admin.GroupText;
+import io.ridgeline.admin.Plurals;
 import io.ridgeline.admin.json.ClientJson;
 import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.client.ErrorCode;
@@ -176,7 +176,7 @@ final class EventQueries {
             return beginning(decoded.json(), PREVIEW_BYTES);
         }
         return EventDecoder.isBinary(data)
-                ? GroupText.counted(data.remaining(), "byte") + " of binary data"
+                ? Plurals.counted(data.remaining(), "byte") + " of binary data"
                 : new String(beginning(data, PREVIEW_BYTES), StandardCharsets.UTF_8);
     }
 
