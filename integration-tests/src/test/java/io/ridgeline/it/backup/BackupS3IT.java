@@ -1,11 +1,11 @@
 package io.ridgeline.it.backup;
 
+import static io.ridgeline.it.process.S3Server.BUCKET;
+import static io.ridgeline.it.process.S3Server.PASSWORD;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.ridgeline.cli.backup.store.S3Clients;
 import io.ridgeline.cli.backup.store.S3Store;
 import io.ridgeline.client.Erase;
 import io.ridgeline.client.RidgelineClient;
@@ -15,18 +15,14 @@ import io.ridgeline.it.process.Command;
 import io.ridgeline.it.process.CommandTree;
 import io.ridgeline.it.process.Node;
 import io.ridgeline.it.process.Outcome;
+import io.ridgeline.it.process.S3Server;
 import io.ridgeline.it.process.TestEnvironment;
 import java.io.Closeable;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
@@ -39,10 +35,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
-import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.core.sync.RequestBody;
-import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.ObjectVersion;
 
@@ -50,54 +43,16 @@ import software.amazon.awssdk.services.s3.model.ObjectVersion;
 class BackupS3IT {
     private static final Duration PATIENCE = Duration.ofMinutes(3);
 
-    /// Installed by `.ci/prepare-s3`.
-    private static final Path MINIO = TestEnvironment.root().resolve("target/s3/bin/minio");
-
     private static final Path FOLDER = TestEnvironment.folder(BackupS3IT.class, "s3");
-    private static final String BUCKET = "backups";
-    private static final String USER = "tester";
-    private static final String PASSWORD = "only-for-this-test";
     private static final Queue<AutoCloseable> STARTED = new ConcurrentLinkedQueue<>();
 
     private static int port;
 
     @BeforeAll
-    static void start() throws IOException {
-        assumeTrue(Files.isExecutable(MINIO), "run .ci/prepare-s3 first");
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = free.getLocalPort();
-        }
-        STARTED.add(
-                Command.of(
-                                FOLDER,
-                                MINIO.toString(),
-                                "server",
-                                "--quiet",
-                                "--address",
-                                "127.0.0.1:" + port,
-                                "--certs-dir",
-                                "certs",
-                                "objects")
-                        .with(
-                                Map.of(
-                                        "MINIO_ROOT_USER",
-                                        USER,
-                                        "MINIO_ROOT_PASSWORD",
-                                        PASSWORD,
-                                        "MINIO_BROWSER",
-                                        "off",
-                                        "MINIO_UPDATE",
-                                        "off",
-                                        "MINIO_CI_CD",
-                                        "on"))
-                        .start());
-        try (S3Client s3 = client(port)) {
-            Awaitility.await()
-                    .atMost(PATIENCE)
-                    .ignoreExceptions()
-                    .until(() -> s3.listBuckets().buckets().isEmpty());
-            s3.createBucket(create -> create.bucket(BUCKET));
-        }
+    static void start() {
+        S3Server server = S3Server.startOrSkip(FOLDER);
+        STARTED.add(server);
+        port = server.port();
     }
 
     @AfterAll
@@ -107,39 +62,12 @@ class BackupS3IT {
         }
     }
 
-    private static S3Client client(int port) {
-        return S3Clients.builder()
-                .endpointOverride(URI.create("http://127.0.0.1:" + port))
-                .region(Region.US_EAST_1)
-                .credentialsProvider(
-                        StaticCredentialsProvider.create(
-                                AwsBasicCredentials.create(USER, PASSWORD)))
-                .build();
-    }
-
     private static S3Store store(int port, String prefix, Duration lease) {
-        return new S3Store(client(port), BUCKET, prefix + "/", lease);
+        return new S3Store(S3Server.client(port), BUCKET, prefix + "/", lease);
     }
 
-    /// The endpoint has a name, since the SDK addresses buckets by path anyway for an IP address.
     private static Command command(int port, String... arguments) {
-        return Command.ridgeline(FOLDER, arguments)
-                .with(
-                        Map.of(
-                                "AWS_ENDPOINT_URL",
-                                "http://localhost:" + port,
-                                "AWS_ENDPOINT_URL_S3",
-                                "http://localhost:" + port,
-                                "AWS_REGION",
-                                "us-east-1",
-                                "AWS_ACCESS_KEY_ID",
-                                USER,
-                                "AWS_SECRET_ACCESS_KEY",
-                                PASSWORD,
-                                "AWS_EC2_METADATA_DISABLED",
-                                "true",
-                                "RIDGELINE_BACKUP_KEY",
-                                "01".repeat(32)));
+        return Command.ridgeline(FOLDER, arguments).with(S3Server.environment(port));
     }
 
     private static JsonNode good(Command command) {
@@ -243,7 +171,7 @@ class BackupS3IT {
 
     private static void assertEarlierVersionsAreScrubbed(RidgelineClient client, String server) {
         String url = "s3://versioned";
-        try (S3Client s3 = client(port)) {
+        try (S3Client s3 = S3Server.client(port)) {
             s3.createBucket(create -> create.bucket("versioned"));
             s3.putBucketVersioning(put ->
                     put.bucket("versioned").versioningConfiguration(it -> it.status("Enabled")));
@@ -316,7 +244,7 @@ class BackupS3IT {
     @Test
     void aListingHasAllPages() throws IOException {
         List<String> names = IntStream.range(0, 1_010).mapToObj(i -> "file-" + i).toList();
-        try (S3Client s3 = client(port)) {
+        try (S3Client s3 = S3Server.client(port)) {
             names.parallelStream()
                     .forEach(name ->
                             s3.putObject(

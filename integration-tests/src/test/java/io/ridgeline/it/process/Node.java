@@ -3,8 +3,11 @@ package io.ridgeline.it.process;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.grpc.ChannelCredentials;
+import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
+import io.grpc.TlsChannelCredentials;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
 import io.ridgeline.api.v1.AdminGrpc;
@@ -42,10 +45,14 @@ public final class Node implements AutoCloseable {
     /// The headers of each call: none, or the login.
     private final Map<String, String> headers;
 
-    private Node(Command.Running running, Path data, JsonNode ready, Map<String, String> headers) {
-        this.headers = headers;
+    /// The authority of the node's certificate; null for channels without TLS.
+    private final @Nullable Path authority;
+
+    private Node(Command.Running running, JsonNode ready, Launcher launcher) {
+        this.headers = launcher.headers;
+        this.authority = launcher.authority;
         this.running = running;
-        this.data = data;
+        this.data = launcher.data;
         this.ready = ready;
         this.channel = newChannel();
     }
@@ -95,11 +102,21 @@ public final class Node implements AutoCloseable {
         Metadata metadata = new Metadata();
         headers.forEach((name, value) ->
                 metadata.put(Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER), value));
-        return NettyChannelBuilder.forAddress("127.0.0.1", port())
-                .usePlaintext()
+        return NettyChannelBuilder.forAddress("127.0.0.1", port(), credentials())
                 .intercept(MetadataUtils.newAttachHeadersInterceptor(metadata))
                 .maxInboundMessageSize(64 << 20)
                 .build();
+    }
+
+    private ChannelCredentials credentials() {
+        if (authority == null) {
+            return InsecureChannelCredentials.create();
+        }
+        try {
+            return TlsChannelCredentials.newBuilder().trustManager(authority.toFile()).build();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /// {@return a stub for the event store, with a deadline of one minute for each call}
@@ -256,6 +273,7 @@ public final class Node implements AutoCloseable {
         private final Map<String, String> environment = new HashMap<>();
         private final List<String> options = new ArrayList<>();
         private Map<String, String> headers = Map.of();
+        private @Nullable Path authority;
         private Path folder;
         private int managementPort;
         private int port;
@@ -291,6 +309,7 @@ public final class Node implements AutoCloseable {
             other.port = port;
             other.checkout = checkout;
             other.headers = headers;
+            other.authority = authority;
             other.environment.putAll(environment);
             other.options.addAll(options);
             other.options.removeIf(option -> option.startsWith("-D" + key + "="));
@@ -340,6 +359,12 @@ public final class Node implements AutoCloseable {
             return this;
         }
 
+        /// Makes the channels of the [Node] use TLS, and trust the authority in a file.
+        public Launcher trusting(Path file) {
+            authority = file;
+            return this;
+        }
+
         /// Sets the HTTP port, which is random by default.
         public Launcher managementPort(int wanted) {
             managementPort = wanted;
@@ -370,7 +395,7 @@ public final class Node implements AutoCloseable {
             try {
                 running.awaitOutput("\n");
                 JsonNode ready = Outcome.parse(running.out().lines().findFirst().orElseThrow());
-                return new Node(running, data, ready, headers);
+                return new Node(running, ready, this);
             } catch (RuntimeException | AssertionError e) {
                 running.close();
                 throw e;

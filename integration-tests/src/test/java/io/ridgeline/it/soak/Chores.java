@@ -10,12 +10,7 @@ import io.ridgeline.client.Lineage;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
 import io.ridgeline.client.Users;
-import io.ridgeline.it.process.ByteSearch;
-import io.ridgeline.it.process.Cli;
-import io.ridgeline.it.process.Node;
 import io.ridgeline.it.process.Outcome;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -23,17 +18,13 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
 
-/// The work of an operator: backups, splits and merges, and new tokens.
+/// The work of an operator: splits and merges, new tokens and new certificates.
 final class Chores implements AutoCloseable {
-    private static final String BACKUPS = "backups";
     private static final String USER = "auditor";
-    private static final int FULL_BACKUP_EVERY = 6;
-    private static final int WRONG_USAGE = 2;
 
     private final Endpoints endpoints;
     private final RidgelineClient client;
     private final int partitions;
-    private int backups;
 
     Chores(Endpoints endpoints, Activities activities) throws Exception {
         this.endpoints = endpoints;
@@ -43,37 +34,15 @@ final class Chores implements AutoCloseable {
                 .add(
                         UserInfo.newBuilder().setName(USER).addRoles("reader").build(),
                         Users.newToken());
-        activities.repeat("backup", Duration.ofMinutes(5), _ -> backUp());
         activities.repeat("split or merge", Duration.ofMinutes(6), this::splitOrMerge);
         activities.repeat("new token", Duration.ofSeconds(30), _ -> rotateToken());
+        activities.repeat("new certificates", Duration.ofMinutes(2), _ -> renewCertificates());
     }
 
-    /// A command may fail during a fault, and must then succeed when it is repeated.
-    private void run(String... arguments) throws Exception {
-        persistently(() -> {
-            Outcome outcome = endpoints.run(arguments);
-            assertThat(outcome.exit()).as("%s", outcome).isNotEqualTo(WRONG_USAGE);
-            assertThat(outcome.err()).doesNotContain("INTERNAL", "DAMAGED");
-            if (outcome.exit() != 0) {
-                System.out.println("soak: repeating " + List.of(arguments) + ": " + outcome.err());
-                throw new IOException(List.of(arguments) + ": " + outcome);
-            }
-            return outcome;
-        });
-    }
-
-    private void backUp() throws Exception {
-        if (++backups % FULL_BACKUP_EVERY != 0) {
-            run("backup", "create", BACKUPS);
-            return;
-        }
-        run("backup", "create", BACKUPS, "--full");
-        pruneAndScrub();
-    }
-
-    private void pruneAndScrub() throws Exception {
-        run("backup", "prune", BACKUPS, "--keep", "20min", "--yes");
-        run("backup", "scrub", BACKUPS);
+    private void renewCertificates() {
+        Outcome outcome =
+                endpoints.command("cluster", "renew", Endpoints.SETUP).run(Activities.PATIENCE);
+        assertThat(outcome.exit()).as("%s", outcome).isZero();
     }
 
     /// Takes the partitions with the fewest ancestors, since their generations are limited.
@@ -110,28 +79,6 @@ final class Chores implements AutoCloseable {
                         return false;
                     }
                 });
-    }
-
-    /// Requires that the backups hold no erased content, and bring back a ledger that no longer
-    /// grows. Call it after the last erasure.
-    void finish(Ledger ledger, Received restored) throws Exception {
-        pruneAndScrub();
-        run("backup", "verify", BACKUPS);
-        Path folder = endpoints.folder();
-        assertThat(ByteSearch.inBackups(folder.resolve(BACKUPS), Deletions.SECRET)).isEmpty();
-        try (Node node =
-                        Node.on(folder.resolve("restored/data"))
-                                .with("ridgeline.partitions", Integer.toString(partitions))
-                                .start();
-                RidgelineClient reader = RidgelineClient.connect("127.0.0.1:" + node.port())) {
-            Outcome outcome =
-                    new Cli(folder, node.port())
-                            .command("restore", BACKUPS)
-                            .run(Duration.ofMinutes(20));
-            assertThat(outcome.exit()).as("%s", outcome).isZero();
-            restored.replay(reader);
-        }
-        restored.requireAll(ledger);
     }
 
     @Override

@@ -48,8 +48,7 @@ final class Readers implements AutoCloseable {
     private final Activities activities;
     private final RidgelineClient client;
     private final KurrentDbConnection kurrentDb;
-    private final HttpClient http =
-            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private final HttpClient http;
     private final List<Received> all = new ArrayList<>();
     private final List<Deque<RidgelineClient>> groups = new ArrayList<>();
     private final Set<UUID> parked = ConcurrentHashMap.newKeySet();
@@ -60,6 +59,7 @@ final class Readers implements AutoCloseable {
         this.endpoints = endpoints;
         this.activities = activities;
         client = endpoints.connect();
+        http = endpoints.newHttpClient();
         kurrentDb = new KurrentDbConnection(endpoints);
 
         Received subscribed = add("the subscription", Guarantee.ONCE_IN_ORDER);
@@ -92,6 +92,12 @@ final class Readers implements AutoCloseable {
                 "retry of parked events",
                 Duration.ofSeconds(20),
                 _ -> persistently(() -> client.groups().retryAndCount(JOBS, ParkedSelection.ALL)));
+
+        PersistentConsumer consumer =
+                new PersistentConsumer(
+                        endpoints, add("the persistent subscription", Guarantee.AT_LEAST_ONCE));
+        kurrentDb.call(PersistentConsumer::create);
+        activities.repeat("persistent subscription", Duration.ofSeconds(1), _ -> consumer.visit());
 
         Received linked = add("the category", Guarantee.ONCE_IN_ORDER);
         activities.repeat("read of the category", Duration.ofSeconds(1), _ -> readLinks(linked));
@@ -152,7 +158,7 @@ final class Readers implements AutoCloseable {
     private void followOverHttp(Received received) throws InterruptedException {
         HttpRequest.Builder request =
                 endpoints
-                        .http("/events?prefix=" + Ledger.PREFIX)
+                        .http("/v1/events?prefix=" + Ledger.PREFIX)
                         .header("Accept", "text/event-stream");
         if (!lastEventId.isEmpty()) {
             request.header("Last-Event-ID", lastEventId);

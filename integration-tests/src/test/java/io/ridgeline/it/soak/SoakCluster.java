@@ -8,6 +8,7 @@ import io.ridgeline.it.chaos.NetworkProxy;
 import io.ridgeline.it.chaos.NodeDatabase;
 import io.ridgeline.it.process.ByteSearch;
 import io.ridgeline.it.process.Cli;
+import io.ridgeline.it.process.Command;
 import io.ridgeline.it.process.LocalCluster;
 import io.ridgeline.it.process.Node;
 import io.ridgeline.it.process.Outcome;
@@ -21,9 +22,11 @@ import java.util.Map;
 import java.util.Random;
 import java.util.stream.Stream;
 
-/// Three nodes with logins and enforced schemas, which begin on the previous release. One stores in
-/// PostgreSQL, and two in files with small segments that are soon packed.
+/// Three nodes with TLS, logins and enforced schemas, which begin on the previous release. One
+/// stores in PostgreSQL, and two in files with small segments that are soon packed.
 final class SoakCluster implements AutoCloseable {
+    static final String PARTITIONS = "8";
+
     /// After the upgrade, this node is never restarted, so that a leak adds up in it.
     private static final int SURVIVOR = 2;
 
@@ -36,6 +39,11 @@ final class SoakCluster implements AutoCloseable {
     SoakCluster(Path folder, Path previous) {
         Path users = folder.resolve("users.properties");
         String token = Cli.addUser(folder, users, Endpoints.USER, "--role", "admin");
+        // Only the certificates of this setup are used.
+        String hosts = "n1=localhost:8080,n2=localhost:8090,n3=localhost:8100";
+        assertSuccess(
+                Command.ridgeline(folder, "cluster", "init", "--nodes", hosts, Endpoints.SETUP)
+                        .run());
         database = new NodeDatabase(folder.resolve("postgres"));
         cluster =
                 LocalCluster.of(
@@ -46,16 +54,23 @@ final class SoakCluster implements AutoCloseable {
                                 launcher.release(previous)
                                         .loggingIn(token)
                                         .with("ridgeline.auth.users", users.toString())
-                                        .with("ridgeline.partitions", "8")
+                                        .with("ridgeline.partitions", PARTITIONS)
                                         .with("ridgeline.schema.validation", "enforce")
                                         .with("ridgeline.retention.interval", "10s")
                                         .with("ridgeline.storage.file.segment-size", "4M"));
         database.configure(cluster.launcher(NodeDatabase.NODE));
         List<Integer> httpPorts = Stream.generate(FreePorts::tcp).limit(3).toList();
-        cluster.numbers()
-                .forEach(number ->
-                        cluster.launcher(number).managementPort(httpPorts.get(number - 1)));
         endpoints = new Endpoints(folder, cluster.addresses(), httpPorts, token);
+        for (int number : cluster.numbers()) {
+            String certificate =
+                    folder.resolve(Endpoints.SETUP, "n" + number, "conf/tls.pem").toString();
+            cluster.launcher(number)
+                    .managementPort(httpPorts.get(number - 1))
+                    .trusting(endpoints.authority())
+                    .with("ridgeline.tls.certificate", certificate)
+                    .with("ridgeline.tls.key", certificate)
+                    .with("ridgeline.tls.reload", "5s");
+        }
     }
 
     Endpoints start() throws IOException {
@@ -88,7 +103,7 @@ final class SoakCluster implements AutoCloseable {
             cluster.restart(number);
             awaitReplicas();
         }
-        assertSuccess(endpoints.run("upgrade", "finish", "--yes"));
+        assertSuccess(endpoints.command("upgrade", "finish", "--yes").run(Activities.PATIENCE));
     }
 
     /// Waits until every replica votes, and none is damaged or behind.

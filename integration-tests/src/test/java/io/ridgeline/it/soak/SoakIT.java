@@ -1,11 +1,14 @@
 package io.ridgeline.it.soak;
 
 import static io.ridgeline.it.soak.Received.Guarantee.ONCE_IN_ORDER;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.SchemaDefinition;
 import io.ridgeline.it.chaos.Nemesis;
+import io.ridgeline.it.process.ByteSearch;
 import io.ridgeline.it.process.Node;
+import io.ridgeline.it.process.S3Server;
 import io.ridgeline.it.process.TestEnvironment;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -31,6 +35,8 @@ class SoakIT {
     private static final Duration FAULTS = Duration.ofSeconds(60);
     private static final Duration SETTLING = Duration.ofSeconds(10);
     private static final Duration CALM = Duration.ofSeconds(20);
+    private static final String BACKUP_FOLDER = "backups";
+    private static final String BACKUP_URL = "s3://" + S3Server.BUCKET + "/soak";
 
     private final Path folder = TestEnvironment.folder(SoakIT.class, "cluster");
     private final Random random = TestEnvironment.random(SoakIT.class);
@@ -42,7 +48,9 @@ class SoakIT {
     @Test
     void nothingIsLostAndNothingGrows() throws Exception {
         Path previous = TestEnvironment.previousReleaseOrSkip();
-        try (SoakCluster cluster = new SoakCluster(folder, previous)) {
+        S3Server s3 = S3Server.startOrSkip(TestEnvironment.folder(SoakIT.class, "s3"));
+        try (s3;
+                SoakCluster cluster = new SoakCluster(folder, previous)) {
             Endpoints endpoints = cluster.start();
             try (RidgelineClient client = endpoints.connect()) {
                 client.schemas()
@@ -51,7 +59,7 @@ class SoakIT {
                                 Ledger.SCHEMA_ID,
                                 SchemaDefinition.jsonSchema(Ledger.SCHEMA));
             }
-            use(cluster, endpoints);
+            use(cluster, endpoints, s3);
             cluster.stopAndVerify();
             cluster.requireNoInternalError();
         } catch (RuntimeException | AssertionError e) {
@@ -60,7 +68,7 @@ class SoakIT {
         levels.check().forEach(this::log);
     }
 
-    private void use(SoakCluster cluster, Endpoints endpoints) throws Exception {
+    private void use(SoakCluster cluster, Endpoints endpoints, S3Server s3) throws Exception {
         try (Activities writing = new Activities(random);
                 Activities reading = new Activities(random);
                 Writers _ = new Writers(endpoints, ledger, writing, latencyNanos::add);
@@ -70,13 +78,26 @@ class SoakIT {
             log("the upgrade is finished");
             readers.startNewKinds();
             try (Deletions deletions = new Deletions(endpoints, writing);
-                    Chores chores = new Chores(endpoints, writing)) {
+                    Chores _ = new Chores(endpoints, writing);
+                    Observers _ = new Observers(endpoints, writing)) {
+                List<Backups> backups =
+                        List.of(
+                                new Backups(endpoints, writing, BACKUP_FOLDER, Map.of()),
+                                new Backups(
+                                        endpoints,
+                                        writing,
+                                        BACKUP_URL,
+                                        S3Server.environment(s3.port())));
                 injectFaults(cluster, List.of(writing, reading));
                 log("steps: " + writing.finish());
                 readers.requireAll(ledger);
                 log("steps: " + reading.finish());
                 deletions.finish();
-                chores.finish(ledger, new Received("the restore", ONCE_IN_ORDER, reading));
+                for (Backups each : backups) {
+                    each.finish(ledger, new Received("a restore", ONCE_IN_ORDER, reading));
+                }
+                assertThat(ByteSearch.inBackups(folder.resolve(BACKUP_FOLDER), Deletions.SECRET))
+                        .isEmpty();
             }
             cluster.requireLedger(ledger, new Received("the replay", ONCE_IN_ORDER, reading));
             log("every reader and replica has all %,d events".formatted(ledger.size()));

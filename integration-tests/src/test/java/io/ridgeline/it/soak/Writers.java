@@ -16,22 +16,15 @@ import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
 import io.ridgeline.it.events.TextCodec;
 import io.ridgeline.it.soak.Ledger.Line;
-import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
 import java.util.function.LongConsumer;
 
 /// Fills the [Ledger] in every way that an application can append. Each stream has one writer,
 /// which repeats an append until it is acknowledged, so any conflict is a defect.
 final class Writers implements AutoCloseable {
-    /// The statuses after which the HTTP API asks for a repeat.
-    private static final Set<Integer> TEMPORARY = Set.of(429, 500, 503, 504);
-
     private static final String SHARED_KEY = "orders";
 
     private final Endpoints endpoints;
@@ -39,8 +32,7 @@ final class Writers implements AutoCloseable {
     private final Activities activities;
     private final RidgelineClient client;
     private final KurrentDbConnection kurrentDb;
-    private final HttpClient http =
-            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private final HttpClient http;
 
     private interface Writer {
         void append(Line line) throws Exception;
@@ -54,6 +46,7 @@ final class Writers implements AutoCloseable {
         this.ledger = ledger;
         this.activities = activities;
         client = endpoints.connect();
+        http = endpoints.newHttpClient();
         kurrentDb = new KurrentDbConnection(endpoints);
         start(
                 "java",
@@ -112,26 +105,19 @@ final class Writers implements AutoCloseable {
 
     private void appendOverHttp(Line line) throws Exception {
         String path =
-                "/streams/%s?expect=%s"
+                "/v1/streams/%s?expect=%s"
                         .formatted(
                                 line.stream(), line.version() == 0 ? "none" : line.version() - 1);
         String body =
                 "{\"id\": \"%s\", \"type\": \"%s\", \"data\": %s}"
                         .formatted(line.id(), Ledger.TYPE, line.data());
-        persistently(() -> {
-            HttpResponse<String> response =
-                    http.send(
-                            endpoints
-                                    .http(path)
-                                    .header("Content-Type", "application/json")
-                                    .POST(BodyPublishers.ofString(body))
-                                    .build(),
-                            BodyHandlers.ofString());
-            if (TEMPORARY.contains(response.statusCode())) {
-                throw new IOException(response.body());
-            }
-            return assertThat(response.statusCode()).as(response.body()).isIn(200, 201);
-        });
+        Endpoints.send(
+                http,
+                () ->
+                        endpoints
+                                .http(path)
+                                .header("Content-Type", "application/json")
+                                .POST(BodyPublishers.ofString(body)));
     }
 
     private void appendAsKurrentDb(Line line) throws Exception {
