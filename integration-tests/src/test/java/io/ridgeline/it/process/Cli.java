@@ -28,9 +28,10 @@ public final class Cli {
     }
 
     /// {@return a CLI that runs commands in this JVM, which saves most of a second for each} Paths
-    /// in arguments must be absolute. Only [#command] starts a process.
+    /// in arguments must be absolute. Only [#command] starts a process, unless the native
+    /// executables are under test.
     public static Cli inThisJvm(Path folder, int port) {
-        return new Cli(folder, port, true);
+        return new Cli(folder, port, !TestEnvironment.isNative());
     }
 
     /// Adds a user to a file.
