@@ -3,6 +3,8 @@ package io.ridgeline.it.docs;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ridgeline.it.process.Command;
+import io.ridgeline.it.process.Outcome;
 import io.ridgeline.it.process.TestEnvironment;
 import java.io.IOException;
 import java.io.InputStream;
@@ -80,6 +82,19 @@ class ArchiveIT {
         sourceByPath.keySet().removeIf(path -> Files.exists(release.resolve(path)));
 
         assertThat(sourceByPath).isEmpty();
+    }
+
+    @Test
+    void bothCommandsWorkThroughALink(@TempDir Path folder) throws IOException {
+        for (String command : List.of("ridgeline", "bin/ridgeline")) {
+            Path link = Files.createSymbolicLink(folder.resolve("link"), release.resolve(command));
+            Outcome outcome =
+                    Command.of(folder, link.toString(), "--version")
+                            .with("RIDGELINE_CACHES", "off")
+                            .run();
+            assertThat(outcome.out()).as("%s: %s", command, outcome).startsWith("ridgeline ");
+            Files.delete(link);
+        }
     }
 
     @Test
