@@ -98,7 +98,7 @@ public final class MediaTypes {
                     415,
                     Refusal.invalid(
                             "Content-Type",
-                            "is %s; expected %s (curl: use --json instead of --data)"
+                            "is %s; expected %s (curl: add -H 'Content-Type: application/json')"
                                     .formatted(
                                             type.isEmpty() ? "missing" : "'" + type + "'",
                                             String.join(", ", accepted))));
