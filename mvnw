@@ -54,7 +54,7 @@ fi
 if [ "${1:-}" = "--print-java-home" ]; then echo "$jdk"; exit 0; fi
 if ! command -v mvn > /dev/null; then
   echo "mvnw: Maven is not installed ('mvn' is not on the PATH). This script only finds the right JDK for it." >&2
-  echo "      Install Maven 3.8.7 or later: 'apt install maven', 'brew install maven' or 'sdk install maven'." >&2
+  echo "      Install Maven 3.8.7 or later: 'sdk install maven', 'brew install maven', or on Debian 12 'apt install maven'." >&2
   exit 1
 fi
 
