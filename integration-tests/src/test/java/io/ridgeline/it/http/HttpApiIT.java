@@ -763,7 +763,7 @@ class HttpApiIT {
                                 http.with("{}").contentType("text/plain").post("/streams/bad"),
                                 415,
                                 "INVALID_REQUEST"))
-                .contains("--json");
+                .contains("-H 'Content-Type: application/json'");
         problem(http.given().accept("text/csv").get("/events"), 406, "INVALID_REQUEST");
         http.given().put("/events").then().statusCode(405).header("Allow", "POST, GET, HEAD");
         String manyTags =
