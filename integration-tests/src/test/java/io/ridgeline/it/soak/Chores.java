@@ -11,6 +11,10 @@ import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
 import io.ridgeline.client.Users;
 import io.ridgeline.it.process.Outcome;
+import java.io.IOException;
+import java.net.http.HttpClient;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.security.cert.Certificate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -39,10 +43,26 @@ final class Chores implements AutoCloseable {
         activities.repeat("new certificates", Duration.ofMinutes(2), _ -> renewCertificates());
     }
 
-    private void renewCertificates() {
+    private void renewCertificates() throws Exception {
+        int port = endpoints.randomHttpPort();
+        Certificate before = persistently(() -> certificateAt(port));
         Outcome outcome =
                 endpoints.command("cluster", "renew", Endpoints.SETUP).run(Activities.PATIENCE);
         assertThat(outcome.exit()).as("%s", outcome).isZero();
+        Activities.await(
+                "the new certificate at port " + port, () -> !certificateAt(port).equals(before));
+    }
+
+    /// Uses a new client, since an open connection keeps its certificate.
+    private Certificate certificateAt(int port) throws IOException, InterruptedException {
+        try (HttpClient http = endpoints.newHttpClient()) {
+            return http.send(
+                            endpoints.http(port, "/q/health/live").build(),
+                            BodyHandlers.discarding())
+                    .sslSession()
+                    .orElseThrow()
+                    .getPeerCertificates()[0];
+        }
     }
 
     /// Takes the partitions with the fewest ancestors, since their generations are limited.

@@ -96,9 +96,16 @@ record Endpoints(Path folder, String servers, List<Integer> httpPorts, String to
         });
     }
 
+    int randomHttpPort() {
+        return httpPorts.get(ThreadLocalRandom.current().nextInt(httpPorts.size()));
+    }
+
     /// {@return a request to a random node}
     HttpRequest.Builder http(String path) {
-        int port = httpPorts.get(ThreadLocalRandom.current().nextInt(httpPorts.size()));
+        return http(randomHttpPort(), path);
+    }
+
+    HttpRequest.Builder http(int port, String path) {
         return HttpRequest.newBuilder(URI.create("https://127.0.0.1:" + port + path))
                 .header("Authorization", "Bearer " + token)
                 .timeout(TIMEOUT);

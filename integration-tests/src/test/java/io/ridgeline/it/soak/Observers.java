@@ -40,24 +40,27 @@ final class Observers implements AutoCloseable {
                 _ -> Endpoints.send(http, () -> endpoints.http("/q/metrics")));
     }
 
-    private HttpRequest.Builder console(String name) {
+    private HttpRequest.Builder console(int port, String name) {
         return endpoints
-                .http("/console/api/" + name)
+                .http(port, "/console/api/" + name)
                 .header("X-Ridgeline-Console", "true")
                 .POST(BodyPublishers.ofString("{}"));
     }
 
     private void openPage(Random random) throws Exception {
         String page = PAGES.get(random.nextInt(PAGES.size()));
-        Endpoints.send(http, () -> console(page));
+        Endpoints.send(http, () -> console(endpoints.randomHttpPort(), page));
     }
 
-    /// A node that does not notice the end of a live view soon refuses all further ones.
+    /// A node that does not notice the end of a live view soon refuses all further ones, so a
+    /// refused view is repeated at the same node.
     private void watchAndLeave() throws Exception {
+        int port = endpoints.randomHttpPort();
         Activities.await(
-                "a live view",
+                "a live view at port " + port,
                 () -> {
-                    var response = http.send(console("tail").build(), BodyHandlers.ofInputStream());
+                    var response =
+                            http.send(console(port, "tail").build(), BodyHandlers.ofInputStream());
                     try (InputStream _ = response.body()) {
                         TimeUnit.SECONDS.sleep(LIVE_SECONDS);
                         return response.statusCode() == 200;
