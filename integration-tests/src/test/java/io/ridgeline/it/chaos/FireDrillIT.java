@@ -245,7 +245,7 @@ class FireDrillIT {
         cluster.join(destroyed.toArray(Integer[]::new));
         ridgeline("node", "remove", "n" + survivors.getFirst(), "--wait");
         assertThat(ridgeline("status").out())
-                .contains("recovered: partition " + SYSTEM, "fire drill");
+                .contains("recovered: the system partition", "fire drill");
     }
 
     /// Recovers all partitions that have lost their quorum with some nodes.
