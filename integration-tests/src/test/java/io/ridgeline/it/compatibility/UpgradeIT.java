@@ -85,7 +85,11 @@ class UpgradeIT {
     /// Upgrades all nodes, takes them back, upgrades them again, and finishes the upgrade.
     private static void upgradeUnderLoad(LocalCluster cluster, Path previous) {
         Queue<UUID> delivered = new ConcurrentLinkedQueue<>();
-        try (RidgelineClient client = RidgelineClient.connect(cluster.addresses());
+        try (RidgelineClient client =
+                        RidgelineClient.builder()
+                                .servers(cluster.addresses())
+                                .timeout(PATIENCE)
+                                .build();
                 ClusterLoad load =
                         ClusterLoad.start(cluster.addresses(), WRITERS, Duration.ofSeconds(30));
                 Subscription subscriber =
