@@ -60,8 +60,11 @@ class FireDrillIT {
     /// The acknowledged events whose loss a recovery has announced.
     private final Set<UUID> announced = new HashSet<>();
 
+    /// The drills follow each other closely. A hand-back that an earlier one has left pending could
+    /// give a partition to the node with the full disk, after the operator has moved the others.
     private static Node.Launcher configure(Node.Launcher launcher) {
-        return launcher.with("ridgeline.partitions", "6")
+        return launcher.withoutHandBack()
+                .with("ridgeline.partitions", "6")
                 .with("ridgeline.storage.file.segment-size", "2M");
     }
 
