@@ -4,6 +4,7 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.jboss.logging.Logger;
 
 /// Ends calls whose answer caused an internal error.
@@ -19,12 +20,31 @@ public final class CallFailure {
             LOG.debug("a client cancelled its call while the answer was written", cause);
             return;
         }
+        if (isFromStoppedServer(cause)) {
+            LOG.debug("the server stopped while a call was answered", cause);
+            return;
+        }
         LOG.error("internal error while answering a call", cause);
         try {
             call.close(Status.INTERNAL.withDescription("internal error: " + cause), new Metadata());
         } catch (IllegalStateException e) {
             LOG.debug("the call was closed already", e);
         }
+    }
+
+    /// An event loop can still deliver a message after the server has stopped. Vert.x has then
+    /// closed the connection and emptied its list of contexts, so it throws when the call is used.
+    private static boolean isFromStoppedServer(Throwable failure) {
+        Throwable cause = failure.getCause();
+        if (cause != null) {
+            return isFromStoppedServer(cause);
+        }
+        return failure instanceof IndexOutOfBoundsException
+                && Stream.of(failure.getStackTrace())
+                        .map(StackTraceElement::getClassName)
+                        .filter(name -> !name.startsWith("java.") && !name.startsWith("jdk."))
+                        .limit(1)
+                        .anyMatch(name -> name.startsWith("io.vertx.grpc.VertxServer"));
     }
 
     /// Ends a call if a step on another thread fails.

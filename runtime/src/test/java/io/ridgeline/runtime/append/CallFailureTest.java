@@ -96,6 +96,26 @@ class CallFailureTest {
         assertThat(call.closed).isEmpty();
     }
 
+    @Test
+    void onlyTheStoppedServerMayThrowWithoutAnInternalError() {
+        call.failed = true;
+        failWithIndexOutOfBoundsIn("io.vertx.grpc.VertxServer$ActualServer");
+        assertThat(call.closed).isEmpty();
+
+        failWithIndexOutOfBoundsIn(AppendStreamCall.class.getName());
+        assertThat(call.closed).extracting(Status::getCode).containsExactly(Status.Code.INTERNAL);
+    }
+
+    private void failWithIndexOutOfBoundsIn(String className) {
+        var failure = new IndexOutOfBoundsException("Index 0 out of bounds for length 0");
+        failure.setStackTrace(
+                new StackTraceElement[] {
+                    new StackTraceElement("java.util.ArrayList", "get", null, 1),
+                    new StackTraceElement(className, "run", null, 1)
+                });
+        CallFailure.endOnFailure(call, CompletableFuture.failedFuture(failure));
+    }
+
     /// A call that fails at its first answer.
     private static final class Call extends RecordingServerCall<byte[]> {
         boolean cancelled;
