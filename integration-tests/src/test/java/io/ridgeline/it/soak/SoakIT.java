@@ -53,11 +53,12 @@ class SoakIT {
                 SoakCluster cluster = new SoakCluster(folder, previous)) {
             Endpoints endpoints = cluster.start();
             try (RidgelineClient client = endpoints.connect()) {
-                client.schemas()
-                        .register(
-                                Ledger.TYPE,
-                                Ledger.SCHEMA_ID,
-                                SchemaDefinition.jsonSchema(Ledger.SCHEMA));
+                Activities.persistently(() ->
+                        client.schemas()
+                                .register(
+                                        Ledger.TYPE,
+                                        Ledger.SCHEMA_ID,
+                                        SchemaDefinition.jsonSchema(Ledger.SCHEMA)));
             }
             use(cluster, endpoints, s3);
             cluster.stopAndVerify();
