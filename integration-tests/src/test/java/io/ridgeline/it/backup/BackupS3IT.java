@@ -32,7 +32,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.core.sync.RequestBody;
@@ -44,22 +44,14 @@ class BackupS3IT {
     private static final Duration PATIENCE = Duration.ofMinutes(3);
 
     private static final Path FOLDER = TestEnvironment.folder(BackupS3IT.class, "s3");
-    private static final Queue<AutoCloseable> STARTED = new ConcurrentLinkedQueue<>();
 
+    @AutoClose private static S3Server minio;
     private static int port;
 
     @BeforeAll
     static void start() {
-        S3Server server = S3Server.startOrSkip(FOLDER);
-        STARTED.add(server);
-        port = server.port();
-    }
-
-    @AfterAll
-    static void stop() throws Exception {
-        for (AutoCloseable each : STARTED) {
-            each.close();
-        }
+        minio = S3Server.startOrSkip(FOLDER);
+        port = minio.port();
     }
 
     private static S3Store store(int port, String prefix, Duration lease) {
