@@ -82,7 +82,7 @@ final class Backups {
                             .command("restore", place)
                             .with(environment)
                             .run(COMMAND_TIMEOUT);
-            assertThat(outcome.exit()).as("%s", outcome).isZero();
+            SoakCluster.assertSuccess(outcome);
             restored.replay(reader);
         }
         restored.requireAll(ledger);

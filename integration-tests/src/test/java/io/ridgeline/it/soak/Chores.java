@@ -1,7 +1,6 @@
 package io.ridgeline.it.soak;
 
 import static io.ridgeline.it.soak.Activities.persistently;
-import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ridgeline.api.v1.UserInfo;
 import io.ridgeline.client.AccessDeniedException;
@@ -10,7 +9,6 @@ import io.ridgeline.client.Lineage;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
 import io.ridgeline.client.Users;
-import io.ridgeline.it.process.Outcome;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpResponse.BodyHandlers;
@@ -46,9 +44,8 @@ final class Chores implements AutoCloseable {
     private void renewCertificates() throws Exception {
         int port = endpoints.randomHttpPort();
         Certificate before = persistently(() -> certificateAt(port));
-        Outcome outcome =
-                endpoints.command("cluster", "renew", Endpoints.SETUP).run(Activities.PATIENCE);
-        assertThat(outcome.exit()).as("%s", outcome).isZero();
+        SoakCluster.assertSuccess(
+                endpoints.command("cluster", "renew", Endpoints.SETUP).run(Activities.PATIENCE));
         Activities.await(
                 "the new certificate at port " + port, () -> !certificateAt(port).equals(before));
     }

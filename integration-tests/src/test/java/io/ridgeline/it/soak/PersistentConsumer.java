@@ -1,13 +1,10 @@
 package io.ridgeline.it.soak;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.kurrent.dbclient.CreatePersistentSubscriptionToAllOptions;
 import io.kurrent.dbclient.KurrentDBClient;
 import io.kurrent.dbclient.KurrentDBPersistentSubscriptionsClient;
 import io.kurrent.dbclient.PersistentSubscription;
 import io.kurrent.dbclient.PersistentSubscriptionListener;
-import io.kurrent.dbclient.RecordedEvent;
 import io.kurrent.dbclient.ResolvedEvent;
 import io.kurrent.dbclient.SubscriptionFilter;
 import java.util.concurrent.CompletableFuture;
@@ -55,12 +52,7 @@ final class PersistentConsumer extends PersistentSubscriptionListener {
 
     @Override
     public void onEvent(PersistentSubscription subscription, int retries, ResolvedEvent resolved) {
-        RecordedEvent event = resolved.getEvent();
-        received.add(
-                event.getStreamId(),
-                event.getRevision(),
-                event.getEventId(),
-                new String(event.getEventData(), UTF_8));
+        received.add(resolved);
         subscription.ack(resolved);
     }
 }

@@ -1,7 +1,6 @@
 package io.ridgeline.it.soak;
 
 import static io.ridgeline.it.soak.Activities.persistently;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -213,11 +212,7 @@ final class Readers implements AutoCloseable {
                                 connection.readStream("$ce-" + Ledger.CATEGORY, options))
                         .getEvents()) {
             assertThat(resolved.getLink().getRevision()).isEqualTo(received.count());
-            received.add(
-                    resolved.getEvent().getStreamId(),
-                    resolved.getEvent().getRevision(),
-                    resolved.getEvent().getEventId(),
-                    new String(resolved.getEvent().getEventData(), UTF_8));
+            received.add(resolved);
         }
     }
 

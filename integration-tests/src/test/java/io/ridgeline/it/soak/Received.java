@@ -1,7 +1,9 @@
 package io.ridgeline.it.soak;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kurrent.dbclient.ResolvedEvent;
 import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
@@ -41,6 +43,15 @@ final class Received {
 
     void add(RecordedEvent event) {
         add(event.stream(), event.version(), event.id(), event.dataText());
+    }
+
+    void add(ResolvedEvent resolved) {
+        var event = resolved.getEvent();
+        add(
+                event.getStreamId(),
+                event.getRevision(),
+                event.getEventId(),
+                new String(event.getEventData(), UTF_8));
     }
 
     /// Records an event. A broken promise is reported rather than thrown, since a group would take

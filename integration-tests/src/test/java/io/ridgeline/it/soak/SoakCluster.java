@@ -162,7 +162,7 @@ final class SoakCluster implements AutoCloseable {
         return logs;
     }
 
-    private static void assertSuccess(Outcome outcome) {
+    static void assertSuccess(Outcome outcome) {
         assertThat(outcome.exit()).as("%s", outcome).isZero();
     }
 
