@@ -32,9 +32,10 @@ public final class CallFailure {
         }
     }
 
-    /// An event loop can still deliver a message after the server has stopped. Vert.x has then
-    /// closed the connection and emptied its list of contexts, so it throws when the call is used.
-    private static boolean isFromStoppedServer(Throwable failure) {
+    /// {@return whether a failure only shows that the server has stopped} An event loop can still
+    /// deliver a message then. Vert.x has emptied its list of contexts, so its executor throws when
+    /// the call is used. That executor cannot be replaced.
+    public static boolean isFromStoppedServer(Throwable failure) {
         Throwable cause = failure.getCause();
         if (cause != null) {
             return isFromStoppedServer(cause);

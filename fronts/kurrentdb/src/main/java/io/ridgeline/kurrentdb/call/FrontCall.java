@@ -10,6 +10,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.runtime.access.Caller;
+import io.ridgeline.runtime.call.CallFailure;
 import io.ridgeline.runtime.call.RequestLimiter;
 import io.ridgeline.runtime.call.TrackedCall;
 import io.ridgeline.runtime.call.UnreadResponse;
@@ -199,6 +200,11 @@ public final class FrontCall {
         } catch (StatusRuntimeException e) {
             fail(e);
         } catch (RuntimeException | Error e) {
+            if (CallFailure.isFromStoppedServer(e)) {
+                LOG.debug("the server stopped while a call was answered", e);
+                end(() -> {});
+                return;
+            }
             LOG.errorf(e, "internal error in %s", call.getMethodDescriptor().getFullMethodName());
             fail(
                     ClientErrors.of(
