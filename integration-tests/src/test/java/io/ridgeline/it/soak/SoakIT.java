@@ -72,10 +72,11 @@ class SoakIT {
     private void use(SoakCluster cluster, Endpoints endpoints, S3Server s3) throws Exception {
         try (Activities writing = new Activities(random);
                 Activities reading = new Activities(random);
-                Writers _ = new Writers(endpoints, ledger, writing, latencyNanos::add);
+                Writers writers = new Writers(endpoints, ledger, writing, latencyNanos::add);
                 Readers readers = new Readers(endpoints, reading)) {
             TimeUnit.SECONDS.sleep(BEFORE_THE_UPGRADE.toSeconds());
             cluster.upgrade();
+            writers.onUpgraded();
             log("the upgrade is finished");
             readers.startNewKinds();
             try (Deletions deletions = new Deletions(endpoints, writing);

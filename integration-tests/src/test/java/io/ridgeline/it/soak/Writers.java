@@ -1,6 +1,5 @@
 package io.ridgeline.it.soak;
 
-import static io.ridgeline.it.soak.Activities.persistently;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -13,13 +12,16 @@ import io.ridgeline.client.Expect;
 import io.ridgeline.client.Query;
 import io.ridgeline.client.QueryResult;
 import io.ridgeline.client.RidgelineClient;
+import io.ridgeline.client.ServerFaultException;
 import io.ridgeline.client.Source;
 import io.ridgeline.it.events.TextCodec;
 import io.ridgeline.it.soak.Ledger.Line;
+import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.function.LongConsumer;
 
 /// Fills the [Ledger] in every way that an application can append. Each stream has one writer,
@@ -33,6 +35,7 @@ final class Writers implements AutoCloseable {
     private final RidgelineClient client;
     private final KurrentDbConnection kurrentDb;
     private final HttpClient http;
+    private volatile boolean isUpgraded;
 
     private interface Writer {
         void append(Line line) throws Exception;
@@ -61,6 +64,26 @@ final class Writers implements AutoCloseable {
         start("kurrentdb", 100, this::appendAsKurrentDb);
         startAggregates();
         startTransactions();
+    }
+
+    /// Notes that no node of the previous release is left.
+    void onUpgraded() {
+        isUpgraded = true;
+    }
+
+    /// Also repeats an internal error until the upgrade is finished: a stopping node of 0.3 gives
+    /// one for an append that it can no longer check against its schema.
+    private <T> T persistently(Callable<T> call) throws Exception {
+        return Activities.persistently(() -> {
+            try {
+                return call.call();
+            } catch (ServerFaultException e) {
+                if (isUpgraded) {
+                    throw e;
+                }
+                throw new IOException(e);
+            }
+        });
     }
 
     private void start(String name, int pauseMillis, Writer writer) {
