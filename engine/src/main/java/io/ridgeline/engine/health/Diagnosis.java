@@ -7,7 +7,8 @@ import java.util.List;
 ///
 /// @param nanos the duration of a sync, or the delay of messages; 0 in the other states
 /// @param peerNanos the same on a peer that is well
-/// @param peers that peer; if the host is cut off, the nodes that it cannot reach
+/// @param peers that peer; if the host is cut off, the nodes that it cannot reach; if its disk is
+///   full, those that have space
 public record Diagnosis(HostState state, long nanos, long peerNanos, List<NodeId> peers) {
     /// The diagnosis of a host without symptoms.
     public static final Diagnosis WELL = new Diagnosis(HostState.WELL, 0, 0, List.of());

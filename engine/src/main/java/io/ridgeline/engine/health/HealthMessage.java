@@ -11,8 +11,8 @@ import java.util.TreeMap;
 /// A message between the [HostMonitor]s of two nodes.
 ///
 /// Layout: flag for an echo, u64 time. A probe continues with u8 state, zigzag sync, varint disk
-/// rate, varint answering peers, and a varint number of delays, each with string node and varint
-/// delay. Anything after that is skipped.
+/// rate, varint answering peers, a varint number of delays, each with string node and varint delay,
+/// and an optional flag for a full disk. Anything after that is skipped.
 public sealed interface HealthMessage {
     /// Asks for an [Echo], and reports the figures of the sender.
     ///
@@ -22,13 +22,15 @@ public sealed interface HealthMessage {
     /// @param answering the number of peers that answer
     /// @param delayNanos the typical delay to each of these, unless it has lost most of its own
     ///   peers
+    /// @param isDiskFull whether the disk has no space for new events, whatever the state
     record Probe(
             long sentAtNanos,
             HostState state,
             long syncNanos,
             long diskBytesPerSecond,
             int answering,
-            SortedMap<NodeId, Long> delayNanos)
+            SortedMap<NodeId, Long> delayNanos,
+            boolean isDiskFull)
             implements HealthMessage {
         public Probe {
             delayNanos = Collections.unmodifiableSortedMap(new TreeMap<>(delayNanos));
@@ -60,6 +62,7 @@ public sealed interface HealthMessage {
                             out.string(node.name());
                             out.varint(nanos);
                         });
+                out.u8(probe.isDiskFull() ? 1 : 0);
             }
         }
     }
@@ -81,7 +84,9 @@ public sealed interface HealthMessage {
         for (int left = in.count(2); left > 0; left--) {
             delays.put(node(in.string()), in.size());
         }
-        return new Probe(sentAtNanos, state, syncNanos, diskBytesPerSecond, answering, delays);
+        boolean isDiskFull = in.remaining() > 0 && in.flag();
+        return new Probe(
+                sentAtNanos, state, syncNanos, diskBytesPerSecond, answering, delays, isDiskFull);
     }
 
     private static NodeId node(String name) {

@@ -33,6 +33,7 @@ public final class HostMonitor {
     private final Hysteresis hysteresis;
     private HostLoad load = HostLoad.NONE;
     private Diagnosis diagnosis = Diagnosis.WELL;
+    private boolean isDiskFull;
     private boolean isBehind;
     private int behindTicks;
     private long dueAt;
@@ -91,6 +92,11 @@ public final class HostMonitor {
         isBehind = value;
     }
 
+    /// Sets whether the disk has no space for new events.
+    public void setDiskFull(boolean value) {
+        isDiskFull = value;
+    }
+
     /// Reviews the diagnosis.
     ///
     /// @param peers the other members that understand probes
@@ -104,8 +110,8 @@ public final class HostMonitor {
         dueAt = nowNanos + INTERVAL_NANOS;
         links.forEach((peer, link) ->
                 link.onProbeSent(sentAt, symptoms.isHeardElsewhere(peer), load, nowNanos));
-        Diagnosis found =
-                hysteresis.update(symptoms.find(syncs.mean(nowNanos), load, nowNanos), nowNanos);
+        Diagnosis symptom = symptoms.find(isDiskFull, syncs.mean(nowNanos), load, nowNanos);
+        Diagnosis found = hysteresis.update(symptom, nowNanos);
         behindTicks = isBehind ? BEHIND_HOLD_TICKS : Math.max(0, behindTicks - 1);
         diagnosis = found.isWell() && behindTicks > 0 ? Diagnosis.BEHIND : found;
         return probe(sentAt, nowNanos);
@@ -128,7 +134,8 @@ public final class HostMonitor {
                 syncs.mean(nowNanos),
                 load.diskBytesPerSecond(),
                 answering,
-                delays);
+                delays,
+                isDiskFull);
     }
 
     /// {@return the state of this host}

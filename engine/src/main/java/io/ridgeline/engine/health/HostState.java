@@ -11,7 +11,9 @@ public enum HostState {
     /// It cannot reach nodes that may be running.
     CUT_OFF(3),
     /// It is well, but a replica on it is far behind, so its readers would wait.
-    BEHIND(4);
+    BEHIND(4),
+    /// Its disk has no space for new events, and those of a majority have.
+    FULL_DISK(5);
 
     private final int code;
 

@@ -536,6 +536,11 @@ public final class Shard {
         return replicas.opened().stream().anyMatch(replica -> replica.role().isBehind());
     }
 
+    /// {@return whether the largest permitted append would be refused for lack of space}
+    public boolean isDiskFull() {
+        return lifecycle.appendBytesFree() < settings.limits().transactionBytesMax();
+    }
+
     /// {@return whether a log here has a confirmed erasure}
     public boolean hasErasures() {
         return replicas.opened().stream()

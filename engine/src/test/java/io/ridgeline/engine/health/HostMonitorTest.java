@@ -7,6 +7,7 @@ import io.ridgeline.engine.health.HealthMessage.Probe;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.codec.ByteReader;
 import io.ridgeline.spi.codec.ByteWriter;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -31,7 +32,9 @@ class HostMonitorTest {
             for (NodeId peer : answering) {
                 monitor.onMessage(peer, new Echo(probe.sentAtNanos()), now);
                 monitor.onMessage(
-                        peer, new Probe(0, HostState.WELL, MILLI, 0, 2, new TreeMap<>()), now);
+                        peer,
+                        new Probe(0, HostState.WELL, MILLI, 0, 2, new TreeMap<>(), false),
+                        now);
             }
         }
     }
@@ -47,6 +50,27 @@ class HostMonitorTest {
         run(10, List.of(B), List.of(B), 200 * MILLI);
         assertThat(monitor.diagnosis())
                 .isEqualTo(new Diagnosis(HostState.SLOW_DISK, 200 * MILLI, MILLI, List.of(B)));
+    }
+
+    @Test
+    void aFullDiskCountsOnlyIfAMajorityHasSpace() {
+        monitor.setDiskFull(true);
+        run(10, List.of(B, C), List.of(B), MILLI);
+        assertThat(monitor.diagnosis()).isEqualTo(Diagnosis.WELL);
+
+        run(3, List.of(B, C), List.of(B, C), MILLI);
+        assertThat(monitor.diagnosis())
+                .isEqualTo(new Diagnosis(HostState.FULL_DISK, 0, 0, List.of(B, C)));
+    }
+
+    @Test
+    void aProbeWithoutTheFlagReportsNoFullDisk() {
+        Probe probe = new Probe(0, HostState.WELL, MILLI, 0, 2, new TreeMap<>(), false);
+        ByteWriter out = new ByteWriter(8);
+        probe.encode(out);
+        ByteBuffer bytes = out.finish();
+        assertThat(HealthMessage.decode(new ByteReader(bytes.limit(bytes.limit() - 1))))
+                .isEqualTo(probe);
     }
 
     @Test
@@ -83,7 +107,8 @@ class HostMonitorTest {
     @Test
     void laterReleasesMayExtendTheMessages() {
         Probe probe =
-                new Probe(-7, HostState.CUT_OFF, -1, 5, 2, new TreeMap<>(Map.of(B, 1L, C, 2L)));
+                new Probe(
+                        -7, HostState.CUT_OFF, -1, 5, 2, new TreeMap<>(Map.of(B, 1L, C, 2L)), true);
         for (HealthMessage message : List.of(probe, new Echo(Long.MIN_VALUE))) {
             ByteWriter out = new ByteWriter(8);
             message.encode(out);

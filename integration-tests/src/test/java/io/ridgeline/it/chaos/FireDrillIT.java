@@ -60,11 +60,8 @@ class FireDrillIT {
     /// The acknowledged events whose loss a recovery has announced.
     private final Set<UUID> announced = new HashSet<>();
 
-    /// The drills follow each other closely. A hand-back that an earlier one has left pending could
-    /// give a partition to the node with the full disk, after the operator has moved the others.
     private static Node.Launcher configure(Node.Launcher launcher) {
-        return launcher.withoutHandBack()
-                .with("ridgeline.partitions", "6")
+        return launcher.with("ridgeline.partitions", "6")
                 .with("ridgeline.storage.file.segment-size", "2M");
     }
 
@@ -141,16 +138,9 @@ class FireDrillIT {
     }
 
     private void fillDisk(TmpfsDisk disk) {
-        // A coordinator with a full disk refuses writes, so the operator moves its partitions away.
         disk.fill();
-        for (int partition : cluster.partitionsOf(SMALL_DISK)) {
-            int other =
-                    nodesOf(partition).stream()
-                            .filter(each -> each != SMALL_DISK)
-                            .findFirst()
-                            .orElseThrow();
-            ridgeline("partition", "transfer", Integer.toString(partition), "--to", "n" + other);
-        }
+        Findings.await(client, "HOST_SICK", "n" + SMALL_DISK);
+        Awaitility.await().atMost(PATIENCE).until(() -> cluster.partitionsOf(SMALL_DISK).isEmpty());
         // Uses up the space that the node has allocated in advance.
         IntStream.range(0, 40).forEach(i -> appendLarge("large-" + i));
         Findings.await(client, "STALLED", "n" + SMALL_DISK);

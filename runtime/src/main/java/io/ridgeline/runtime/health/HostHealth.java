@@ -113,6 +113,7 @@ public final class HostHealth {
             loops.forEach(
                     loop -> monitor.onRunningSync(loop.activity().runningSyncNanos(now), now));
             monitor.setBehind(loops.stream().anyMatch(loop -> loop.activity().isBehind()));
+            monitor.setDiskFull(loops.stream().anyMatch(loop -> loop.activity().isDiskFull()));
             probe = monitor.onTimer(peers, load, now);
             next =
                     acts

@@ -3,8 +3,8 @@ package io.ridgeline.runtime.shard;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 
-/// The syncs, the traffic and the lag of a [ShardLoop], which another thread collects. That thread
-/// never waits for the loop.
+/// The syncs, the traffic, the lag and the free space of a [ShardLoop], which another thread
+/// collects. That thread never waits for the loop.
 public final class LoopActivity {
     private static final long LONG_MAINTENANCE_NANOS = 150_000_000;
 
@@ -12,6 +12,7 @@ public final class LoopActivity {
     private final AtomicLong networkBytes = new AtomicLong();
     private volatile LongConsumer onSynced = _ -> {};
     private volatile boolean isBehind;
+    private volatile boolean isDiskFull;
     private volatile boolean isSyncing;
     private volatile long syncStartedAt;
 
@@ -38,6 +39,15 @@ public final class LoopActivity {
     /// {@return whether a replica has been catching up for seconds}
     public boolean isBehind() {
         return isBehind;
+    }
+
+    void setDiskFull(boolean value) {
+        isDiskFull = value;
+    }
+
+    /// {@return whether the storage has no space for new events}
+    public boolean isDiskFull() {
+        return isDiskFull;
     }
 
     /// Maintenance mostly has nothing to do, which says nothing about the disk.

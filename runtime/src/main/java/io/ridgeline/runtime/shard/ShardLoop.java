@@ -49,7 +49,7 @@ public final class ShardLoop implements Ports {
     private static final int TURN_BYTES_MAX = 4 << 20;
     private static final long MAINTENANCE_INTERVAL_NANOS = 50_000_000;
     private static final long IDLE_BEFORE_MAINTENANCE_NANOS = 25_000_000;
-    private static final long LAG_INTERVAL_NANOS = 500_000_000;
+    private static final long HEALTH_INTERVAL_NANOS = 500_000_000;
     private static final long SLEEP_NANOS_MAX = 1_000_000_000;
 
     /// A thread that wakes up this late was paused, as by garbage collection. The engine must not
@@ -99,7 +99,7 @@ public final class ShardLoop implements Ports {
     private long wakeAt;
 
     private long diskUsedAt;
-    private long lagCheckedAt = System.nanoTime();
+    private long healthCheckedAt = System.nanoTime();
     private long bytesInUse;
 
     /// The highest version that a log of the bucket has had.
@@ -426,7 +426,7 @@ public final class ShardLoop implements Ports {
         boolean timer = shard.nextTimerNanos() - startedAt <= 0;
         if (timer) {
             shard.onTimer(startedAt);
-            checkLag(startedAt);
+            checkHealth(startedAt);
         }
         if (inputs > 0 || timer) {
             finishTurn(startedAt, appends, bytes);
@@ -440,10 +440,11 @@ public final class ShardLoop implements Ports {
         }
     }
 
-    private void checkLag(long now) {
-        if (now - lagCheckedAt >= LAG_INTERVAL_NANOS) {
-            lagCheckedAt = now;
+    private void checkHealth(long now) {
+        if (now - healthCheckedAt >= HEALTH_INTERVAL_NANOS) {
+            healthCheckedAt = now;
             activity.setBehind(shard.isBehind());
+            activity.setDiskFull(shard.isDiskFull());
         }
     }
 

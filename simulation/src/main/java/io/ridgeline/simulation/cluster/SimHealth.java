@@ -79,6 +79,7 @@ public final class SimHealth {
         monitor.onRunningSync(node.runningSyncNanos(), node.nowNanos());
         if (node.shard() != null) {
             monitor.setBehind(node.shard().isBehind());
+            monitor.setDiskFull(node.shard().isDiskFull());
         }
         HealthMessage probe =
                 monitor.onTimer(peers.stream().map(SimNode::id).toList(), load, node.nowNanos());

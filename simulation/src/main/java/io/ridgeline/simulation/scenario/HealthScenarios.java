@@ -61,7 +61,15 @@ final class HealthScenarios {
                 of(
                         "U8: a takeover beside a sick follower",
                         HealthScenarios::takeover,
-                        "SICK_TAKES_OVER_LAST"));
+                        "SICK_TAKES_OVER_LAST"),
+                of(
+                        "U9: one full disk, and its recovery",
+                        HealthScenarios::fullDisk,
+                        "HEALTH_NOTICES_FULL_DISK"),
+                of(
+                        "U9: two of three disks are full",
+                        HealthScenarios::twoFullDisks,
+                        "HEALTH_NEEDS_SPACE_ELSEWHERE"));
     }
 
     private static Scenario of(String name, Consumer<ScenarioDriver> script, String... mutants) {
@@ -164,6 +172,26 @@ final class HealthScenarios {
         writer.run(50);
         writer.requireSick(driver.node(0));
         writer.requireHandovers(2, 2);
+    }
+
+    private static void fullDisk(ScenarioDriver driver) {
+        SteadyWriter writer = new SteadyWriter(driver);
+        driver.node(0).storage().setFull(true);
+        requireEscape(driver, writer, _ -> {});
+        driver.node(0).storage().setFull(false);
+        writer.run(50);
+        writer.requireHandovers(2, 2);
+    }
+
+    private static void twoFullDisks(ScenarioDriver driver) {
+        SteadyWriter writer = new SteadyWriter(driver);
+        driver.node(0).storage().setFull(true);
+        driver.node(1).storage().setFull(true);
+        writer.run(15);
+        driver.node(0).storage().setFull(false);
+        driver.node(1).storage().setFull(false);
+        writer.requireRiddenOut(_ -> {});
+        writer.requireSick();
     }
 
     private static void stalledDisk(ScenarioDriver driver) {

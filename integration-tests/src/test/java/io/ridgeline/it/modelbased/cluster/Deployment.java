@@ -60,7 +60,9 @@ public final class Deployment implements AutoCloseable {
                         launcher -> {
                             TIMEOUTS.forEach(
                                     (key, value) -> launcher.with("ridgeline." + key, value));
+                            // A node with a full disk must stay the coordinator, and refuse.
                             return launcher.withoutHandBack()
+                                    .withoutHandOver()
                                     .with("ridgeline.partitions", "2")
                                     .with("ridgeline.buckets", "1")
                                     .with("ridgeline.retention.interval", "1s");
