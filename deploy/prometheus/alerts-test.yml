@@ -37,7 +37,7 @@ tests:
         eval_time: 7m
         exp_alerts:
           - exp_labels: {code: HOST_SICK, severity: warning}
-            exp_annotations: {summary: "A host is much slower than its peers, or cut off from them", runbook: "docs/operating/runbooks.md#ridgelinehostsick"}
+            exp_annotations: {summary: "A host is much slower than its peers, cut off from them, or out of disk space", runbook: "docs/operating/runbooks.md#ridgelinehostsick"}
   - interval: 1m
     input_series: [{series: 'ridgeline_health_findings{code="DISK_SLOW"}', values: 0x4 1x9}]
     alert_rule_test:

@@ -27,7 +27,7 @@ groups:
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: A host is much slower than its peers, or cut off from them
+          summary: A host is much slower than its peers, cut off from them, or out of disk space
           runbook: docs/operating/runbooks.md#ridgelinehostsick
       - alert: RidgelineDiskSlow
         expr: ridgeline_health_findings{code="DISK_SLOW"} > 0
