@@ -22,7 +22,7 @@ public sealed interface HealthMessage {
     /// @param answering the number of peers that answer
     /// @param delayNanos the typical delay to each of these, unless it has lost most of its own
     ///   peers
-    /// @param isDiskFull whether the disk has no space for new events, whatever the state
+    /// @param isDiskFull whether the disk has no space for new events now; the state changes later
     record Probe(
             long sentAtNanos,
             HostState state,

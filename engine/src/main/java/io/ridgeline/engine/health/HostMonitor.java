@@ -153,6 +153,11 @@ public final class HostMonitor {
         return sick;
     }
 
+    /// {@return the peers whose disk has no space for new events}
+    public Set<NodeId> fullPeers() {
+        return symptoms.reports(Probe::isDiskFull).keySet();
+    }
+
     /// {@return the peers that are sick or behind}
     public Set<NodeId> unwellPeers() {
         return symptoms.reports(peer -> peer.state() != HostState.WELL).keySet();

@@ -12,7 +12,7 @@ public enum HostState {
     CUT_OFF(3),
     /// It is well, but a replica on it is far behind, so its readers would wait.
     BEHIND(4),
-    /// Its disk has no space for new events, and those of a majority have.
+    /// Its disk has no space for new events.
     FULL_DISK(5);
 
     private final int code;

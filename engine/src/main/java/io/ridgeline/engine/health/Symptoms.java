@@ -33,19 +33,10 @@ final class Symptoms {
     ///
     /// @param syncNanos the typical duration of a sync here
     Diagnosis find(boolean isDiskFull, long syncNanos, HostLoad load, long nowNanos) {
-        Diagnosis found = isDiskFull ? ofFullDisk() : Diagnosis.WELL;
-        found = found.isWell() ? ofDisk(syncNanos, load) : found;
+        Diagnosis found =
+                isDiskFull && !links.isEmpty() ? Diagnosis.FULL_DISK : ofDisk(syncNanos, load);
         found = found.isWell() ? ofDelays(nowNanos) : found;
         return found.isWell() ? ofCuts() : found;
-    }
-
-    /// Followers also write into the space that is kept for deleting. So writes may go on elsewhere
-    /// only if a majority has space, and can still confirm a trim (U9).
-    private Diagnosis ofFullDisk() {
-        List<NodeId> withSpace = List.copyOf(reports(peer -> !peer.isDiskFull()).keySet());
-        return 2 * withSpace.size() > links.size() + 1
-                ? new Diagnosis(HostState.FULL_DISK, 0, 0, withSpace)
-                : Diagnosis.WELL;
     }
 
     private Diagnosis ofDisk(long syncNanos, HostLoad load) {

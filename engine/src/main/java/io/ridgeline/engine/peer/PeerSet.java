@@ -43,6 +43,7 @@ public final class PeerSet implements FailureDetector {
     private long heartbeatAt = Long.MAX_VALUE;
     private long diskStalledNanos;
     private Set<NodeId> sick = Set.of();
+    private Set<NodeId> full = Set.of();
 
     /// @param replicas a live view of the replicas of the shard
     /// @param clock the time of the shard's current input
@@ -201,6 +202,23 @@ public final class PeerSet implements FailureDetector {
     public void setSick(Set<NodeId> nodes) {
         sick = Set.copyOf(nodes);
         listener.onContactChanged();
+    }
+
+    /// Replaces the peers whose disk has no space for new events.
+    public void setFull(Set<NodeId> nodes) {
+        full = Set.copyOf(nodes);
+    }
+
+    /// {@return whether fewer of some nodes than required have space, because of full peers}
+    public boolean lackSpace(Iterable<NodeId> nodes, int required) {
+        if (full.isEmpty()) {
+            return false;
+        }
+        int withSpace = 0;
+        for (NodeId node : nodes) {
+            withSpace += full.contains(node) ? 0 : 1;
+        }
+        return withSpace < required;
     }
 
     /// {@return the time of the next heartbeat}

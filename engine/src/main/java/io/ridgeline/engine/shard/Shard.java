@@ -68,6 +68,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// An error in one partition stops that partition; a storage failure stops all of them.
 public final class Shard {
+    /// The default limit for the size of an append.
+    private static final int FULL_DISK_BYTES = 4 << 20;
 
     private final ShardSettings settings;
     private final LogBucket bucket;
@@ -269,6 +271,11 @@ public final class Shard {
     public void onSickNodes(Set<NodeId> nodes, long nowNanos) {
         scheduler.setNow(nowNanos);
         peers.setSick(nodes);
+    }
+
+    /// These other nodes have no space for new events from now on.
+    public void onFullPeers(Set<NodeId> nodes) {
+        peers.setFull(nodes);
     }
 
     private final class LocalExecutor implements RequestExecutor {
@@ -536,9 +543,9 @@ public final class Shard {
         return replicas.opened().stream().anyMatch(replica -> replica.role().isBehind());
     }
 
-    /// {@return whether the largest permitted append would be refused for lack of space}
+    /// {@return whether the disk has hardly any space for new events}
     public boolean isDiskFull() {
-        return lifecycle.appendBytesFree() < settings.limits().transactionBytesMax();
+        return lifecycle.appendBytesFree() < FULL_DISK_BYTES;
     }
 
     /// {@return whether a log here has a confirmed erasure}

@@ -41,6 +41,7 @@ class HostMonitorTest {
 
     @Test
     void aSingleNodeIsNeverSick() {
+        monitor.setDiskFull(true);
         run(30, List.of(), List.of(), 900 * MILLI);
         assertThat(monitor.diagnosis()).isEqualTo(Diagnosis.WELL);
     }
@@ -53,14 +54,15 @@ class HostMonitorTest {
     }
 
     @Test
-    void aFullDiskCountsOnlyIfAMajorityHasSpace() {
+    void aFullDiskCountsEvenIfThePeersHaveEnded() {
         monitor.setDiskFull(true);
-        run(10, List.of(B, C), List.of(B), MILLI);
-        assertThat(monitor.diagnosis()).isEqualTo(Diagnosis.WELL);
-
         run(3, List.of(B, C), List.of(B, C), MILLI);
-        assertThat(monitor.diagnosis())
-                .isEqualTo(new Diagnosis(HostState.FULL_DISK, 0, 0, List.of(B, C)));
+        assertThat(monitor.diagnosis()).isEqualTo(Diagnosis.FULL_DISK);
+
+        monitor.onDisconnected(B);
+        monitor.onDisconnected(C);
+        run(60, List.of(B, C), List.of(), MILLI);
+        assertThat(monitor.diagnosis()).isEqualTo(Diagnosis.FULL_DISK);
     }
 
     @Test

@@ -140,7 +140,9 @@ class FireDrillIT {
     private void fillDisk(TmpfsDisk disk) {
         disk.fill();
         Findings.await(client, "HOST_SICK", "n" + SMALL_DISK);
-        Awaitility.await().atMost(PATIENCE).until(() -> cluster.partitionsOf(SMALL_DISK).isEmpty());
+        Awaitility.await()
+                .atMost(PATIENCE)
+                .until(() -> !cluster.coordinators(SMALL_DISK).containsValue(SMALL_DISK));
         // Uses up the space that the node has allocated in advance.
         IntStream.range(0, 40).forEach(i -> appendLarge("large-" + i));
         Findings.await(client, "STALLED", "n" + SMALL_DISK);

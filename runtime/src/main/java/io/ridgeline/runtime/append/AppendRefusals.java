@@ -90,7 +90,7 @@ public final class AppendRefusals {
             case AppendResult.StorageFull _ ->
                     Refusal.of(
                             ErrorCode.STORAGE_FULL,
-                            "the disk is full; reads continue, and writes resume once there is space");
+                            "the disk is full, on the coordinator or on replicas that a write needs; reads continue, and writes resume once there is space");
             case AppendResult.TooLarge refused ->
                     Refusal.tooLarge(
                             "events",

@@ -24,7 +24,7 @@ public final class DiagnosisText {
                     "its messages are up to %d ms late, and those of %s %d ms, so it loses packets or is paused"
                             .formatted(millis, peers, peerMillis);
             case CUT_OFF -> "it gets no answer from " + peers;
-            case FULL_DISK -> "its disk is full, and there is space on " + peers;
+            case FULL_DISK -> "its disk is full";
             case BEHIND -> "its replicas are catching up";
         };
     }

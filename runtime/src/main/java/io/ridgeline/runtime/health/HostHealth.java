@@ -40,6 +40,9 @@ public final class HostHealth {
 
     private volatile Verdict verdict = new Verdict(Diagnosis.WELL, Set.of(), Set.of());
 
+    /// Only for the timer's thread.
+    private Set<NodeId> fullPeers = Set.of();
+
     /// @param sick the nodes that should not coordinate
     /// @param avoided the nodes that callers should leave
     private record Verdict(Diagnosis diagnosis, Set<NodeId> sick, Set<NodeId> avoided) {}
@@ -108,6 +111,7 @@ public final class HostHealth {
         HostLoad load = meter.load(System.nanoTime());
         HealthMessage probe;
         Verdict next;
+        Set<NodeId> full;
         synchronized (monitor) {
             long now = System.nanoTime();
             loops.forEach(
@@ -115,12 +119,17 @@ public final class HostHealth {
             monitor.setBehind(loops.stream().anyMatch(loop -> loop.activity().isBehind()));
             monitor.setDiskFull(loops.stream().anyMatch(loop -> loop.activity().isDiskFull()));
             probe = monitor.onTimer(peers, load, now);
+            full = monitor.fullPeers();
             next =
                     acts
                             ? new Verdict(monitor.diagnosis(), monitor.sickNodes(), avoided())
                             : new Verdict(monitor.diagnosis(), Set.of(), Set.of());
         }
         peers.forEach(peer -> send(peer, probe));
+        if (!full.equals(fullPeers)) {
+            fullPeers = full;
+            loops.forEach(loop -> loop.submit((shard, _) -> shard.onFullPeers(full)));
+        }
         apply(next, loops);
     }
 

@@ -26,6 +26,7 @@ public final class SimHealth {
     private final HostMonitor monitor;
     private HostLoad load = HostLoad.NONE;
     private Set<NodeId> sick = Set.of();
+    private Set<NodeId> fullPeers = Set.of();
 
     SimHealth(SimCluster cluster, SimNode node) {
         this.cluster = cluster;
@@ -90,6 +91,11 @@ public final class SimHealth {
             cluster.coverage().count("sickNodesChanged");
             cluster.log(node, () -> "takes " + current + " for sick; " + monitor.diagnosis());
             node.submit((shard, now) -> shard.onSickNodes(current, now));
+        }
+        Set<NodeId> full = monitor.fullPeers();
+        if (!full.equals(fullPeers)) {
+            fullPeers = full;
+            node.submit((shard, _) -> shard.onFullPeers(full));
         }
         runAfter(HostMonitor.INTERVAL_NANOS, this::tick);
     }

@@ -4,10 +4,13 @@ import static io.ridgeline.simulation.scenario.SteadyWriter.STEPS_PER_SECOND;
 import static io.ridgeline.simulation.scenario.SteadyWriter.health;
 
 import io.ridgeline.engine.health.HostLoad;
+import io.ridgeline.engine.request.AppendResult;
 import io.ridgeline.simulation.cluster.SimNode;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
 
 /// The scenarios for the rules U of unwell hosts. Node 0 is the first coordinator.
 final class HealthScenarios {
@@ -67,9 +70,9 @@ final class HealthScenarios {
                         HealthScenarios::fullDisk,
                         "HEALTH_NOTICES_FULL_DISK"),
                 of(
-                        "U9: two of three disks are full",
+                        "U10: the disks of both followers are full",
                         HealthScenarios::twoFullDisks,
-                        "HEALTH_NEEDS_SPACE_ELSEWHERE"));
+                        "FULL_QUORUM_REFUSES"));
     }
 
     private static Scenario of(String name, Consumer<ScenarioDriver> script, String... mutants) {
@@ -185,13 +188,21 @@ final class HealthScenarios {
 
     private static void twoFullDisks(ScenarioDriver driver) {
         SteadyWriter writer = new SteadyWriter(driver);
-        driver.node(0).storage().setFull(true);
-        driver.node(1).storage().setFull(true);
-        writer.run(15);
-        driver.node(0).storage().setFull(false);
-        driver.node(1).storage().setFull(false);
-        writer.requireRiddenOut(_ -> {});
-        writer.requireSick();
+        List<SimNode> followers = List.of(driver.node(1), driver.node(2));
+        followers.forEach(node -> node.storage().setFull(true));
+        writer.run(5);
+        AtomicReference<@Nullable AppendResult> result =
+                driver.append(driver.node(0), driver.operation("s"));
+        driver.run(1);
+        ScenarioDriver.require(
+                result.get() instanceof AppendResult.StorageFull,
+                "new events leave a write quorum its space for deleting",
+                "the append ended with " + result.get());
+        followers.forEach(node -> node.storage().setFull(false));
+        // The followers still count as sick.
+        writer.run(3);
+        driver.appendAcknowledged(driver.node(0));
+        writer.requireHandovers(0, 0);
     }
 
     private static void stalledDisk(ScenarioDriver driver) {
