@@ -3,6 +3,7 @@ package io.ridgeline.engine.context;
 import io.ridgeline.spi.Incarnation;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.ProtocolVersions;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Which nodes are alive, as far as this shard can tell from heartbeats and connections.
@@ -24,6 +25,9 @@ public interface FailureDetector {
 
     /// {@return whether a node, which may be this one, should leave coordinating to others}
     boolean isSick(NodeId node);
+
+    /// {@return the other nodes whose disk has no space for new events}
+    Set<NodeId> fullPeers();
 
     /// {@return whether the leadership claims of a node are known: it has told all of them, or has
     /// been silent for long enough}

@@ -5,8 +5,10 @@ import io.ridgeline.engine.context.ReplicaContext;
 import io.ridgeline.engine.log.Member;
 import io.ridgeline.engine.log.ReplicaLog;
 import io.ridgeline.engine.log.ReplicaSet;
+import io.ridgeline.engine.log.Tally;
 import io.ridgeline.engine.settings.AdaptationPolicy;
 import io.ridgeline.spi.NodeId;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +40,17 @@ public final class QuorumContact {
         return log.memberships().isEmpty()
                 ? reachable() >= needed()
                 : log.memberships().holdsWrite(this::inContact);
+    }
+
+    /// {@return whether a write quorum is in contact, but not without peers whose disk is full}
+    boolean needsFullPeers() {
+        Set<NodeId> full = detector.fullPeers();
+        if (full.isEmpty() || log.memberships().isEmpty() || !isQuorum()) {
+            return false;
+        }
+        Tally withSpace =
+                (node, storageId) -> full.contains(node) ? -1 : inContact(node, storageId);
+        return !log.memberships().holdsWrite(withSpace);
     }
 
     /// {@return whether the members in contact could confirm a lower write quorum} (A4)

@@ -272,7 +272,13 @@ public final class Sequencer {
         return !(SystemNames.isClientStream(stream) || SnapshotStreams.isIn(transaction))
                         || (MetadataStreams.isMetadata(stream) && enforcesLimits(transaction))
                 ? context.clientBytesFree()
-                : context.appendBytesFree();
+                : appendBytesFree();
+    }
+
+    /// {@return the space for new events} Followers take whatever they are sent, so there is none
+    /// if a write quorum would have to use its space for deleting (U10).
+    public long appendBytesFree() {
+        return quorumContact.needsFullPeers() ? 0 : context.appendBytesFree();
     }
 
     private static boolean enforcesLimits(Transaction metadata) {

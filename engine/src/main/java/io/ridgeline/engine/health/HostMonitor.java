@@ -158,9 +158,16 @@ public final class HostMonitor {
         return symptoms.reports(Probe::isDiskFull).keySet();
     }
 
-    /// {@return the peers that are sick or behind}
+    /// {@return the peers that callers should leave}
     public Set<NodeId> unwellPeers() {
-        return symptoms.reports(peer -> peer.state() != HostState.WELL).keySet();
+        return symptoms.reports(peer -> !servesCallers(peer.state())).keySet();
+    }
+
+    /// Once most disks are full, no events are appended, so a full node does not fall behind.
+    private boolean servesCallers(HostState state) {
+        return state == HostState.WELL
+                || (state == HostState.FULL_DISK
+                        && 2 * (fullPeers().size() + (isDiskFull ? 1 : 0)) > links.size() + 1);
     }
 
     /// {@return whether a node is this one, or answers its probes}
@@ -174,7 +181,7 @@ public final class HostMonitor {
     ///
     /// @param hasQuorum whether it still reaches a write quorum of some partition
     public boolean shouldBeAvoided(boolean hasQuorum) {
-        return !diagnosis.isWell()
+        return (!servesCallers(diagnosis.state()) || behindTicks > 0)
                 && ((symptoms.hasLostMajority() && !hasQuorum)
                         || !symptoms.reports(peer -> peer.state() == HostState.WELL).isEmpty());
     }

@@ -33,10 +33,10 @@ final class Symptoms {
     ///
     /// @param syncNanos the typical duration of a sync here
     Diagnosis find(boolean isDiskFull, long syncNanos, HostLoad load, long nowNanos) {
-        Diagnosis found =
-                isDiskFull && !links.isEmpty() ? Diagnosis.FULL_DISK : ofDisk(syncNanos, load);
+        Diagnosis found = ofDisk(syncNanos, load);
         found = found.isWell() ? ofDelays(nowNanos) : found;
-        return found.isWell() ? ofCuts() : found;
+        found = found.isWell() ? ofCuts() : found;
+        return found.isWell() && isDiskFull && !links.isEmpty() ? Diagnosis.FULL_DISK : found;
     }
 
     private Diagnosis ofDisk(long syncNanos, HostLoad load) {

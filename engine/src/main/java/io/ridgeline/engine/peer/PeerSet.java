@@ -209,16 +209,9 @@ public final class PeerSet implements FailureDetector {
         full = Set.copyOf(nodes);
     }
 
-    /// {@return whether fewer of some nodes than required have space, because of full peers}
-    public boolean lackSpace(Iterable<NodeId> nodes, int required) {
-        if (full.isEmpty()) {
-            return false;
-        }
-        int withSpace = 0;
-        for (NodeId node : nodes) {
-            withSpace += full.contains(node) ? 0 : 1;
-        }
-        return withSpace < required;
+    @Override
+    public Set<NodeId> fullPeers() {
+        return full;
     }
 
     /// {@return the time of the next heartbeat}

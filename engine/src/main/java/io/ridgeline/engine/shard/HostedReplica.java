@@ -5,7 +5,6 @@ import io.ridgeline.engine.context.NodeClock;
 import io.ridgeline.engine.context.Ports;
 import io.ridgeline.engine.forward.Forwarding;
 import io.ridgeline.engine.lineage.Lineage;
-import io.ridgeline.engine.log.ReplicaSet;
 import io.ridgeline.engine.message.Message;
 import io.ridgeline.engine.message.Sync.PartitionSyncRequest;
 import io.ridgeline.engine.peer.PeerSet;
@@ -288,14 +287,9 @@ final class HostedReplica implements ReplicaHost {
         return lifecycle.clientBytesFree();
     }
 
-    /// Followers take whatever they are sent. A write quorum must keep its space for deleting
-    /// (U10).
     @Override
     public long appendBytesFree() {
-        ReplicaSet replicas = replica.log().replicas();
-        return shard.peers().lackSpace(replicas.nodes(), replicas.quorumInUse().write())
-                ? 0
-                : lifecycle.appendBytesFree();
+        return lifecycle.appendBytesFree();
     }
 
     @Override

@@ -86,7 +86,7 @@ public final class Participant {
         Transaction part = request.transaction();
         if (!locks.hasRoomFor(part)) {
             request.refuseOverloaded("locked keys", context.timings());
-        } else if (context.appendBytesFree() < 2L * part.lengthBytes() + PREPARE_OVERHEAD_BYTES) {
+        } else if (sequencer.appendBytesFree() < 2L * part.lengthBytes() + PREPARE_OVERHEAD_BYTES) {
             request.answer(new AppendResult.StorageFull(context.partition()));
         } else {
             return false;

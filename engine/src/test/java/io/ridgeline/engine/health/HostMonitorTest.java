@@ -66,6 +66,15 @@ class HostMonitorTest {
     }
 
     @Test
+    void aFullNodeThatIsIsolatedIsCutOff() {
+        monitor.setDiskFull(true);
+        run(5, List.of(B, C), List.of(B, C), MILLI);
+        run(10, List.of(B, C), List.of(), MILLI);
+        assertThat(monitor.diagnosis().state()).isEqualTo(HostState.CUT_OFF);
+        assertThat(monitor.shouldBeAvoided(false)).isTrue();
+    }
+
+    @Test
     void aProbeWithoutTheFlagReportsNoFullDisk() {
         Probe probe = new Probe(0, HostState.WELL, MILLI, 0, 2, new TreeMap<>(), false);
         ByteWriter out = new ByteWriter(8);

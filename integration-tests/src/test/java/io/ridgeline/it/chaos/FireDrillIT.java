@@ -139,7 +139,7 @@ class FireDrillIT {
 
     private void fillDisk(TmpfsDisk disk) {
         disk.fill();
-        Findings.await(client, "HOST_SICK", "n" + SMALL_DISK);
+        Findings.awaitSick(cluster.node(SMALL_DISK), "its disk is full");
         Awaitility.await()
                 .atMost(PATIENCE)
                 .until(() -> !cluster.coordinators(SMALL_DISK).containsValue(SMALL_DISK));

@@ -2,13 +2,14 @@ package io.ridgeline.it.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ridgeline.api.v1.GetNodeDetailsRequest;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.RidgelineException;
 import java.time.Duration;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 
-/// Waits for the findings that `ridgeline status` shows.
+/// Waits for the findings that `ridgeline status` and `ridgeline health` show.
 public final class Findings {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 
@@ -24,6 +25,22 @@ public final class Findings {
                                 .anyMatch(finding ->
                                         finding.code().equals(code)
                                                 && finding.node().equals(node)));
+    }
+
+    /// Waits until a node reports that its host is sick.
+    ///
+    /// @param evidence a part of the message
+    public static void awaitSick(Node node, String evidence) {
+        polling()
+                .untilAsserted(() ->
+                        assertThat(
+                                        node.admin()
+                                                .getNodeDetails(
+                                                        GetNodeDetailsRequest.getDefaultInstance())
+                                                .getFindingsList())
+                                .anyMatch(finding ->
+                                        finding.getCode().equals("HOST_SICK")
+                                                && finding.getMessage().contains(evidence)));
     }
 
     /// Waits until all replicas are intact and up to date. Only the marks of recoveries remain.

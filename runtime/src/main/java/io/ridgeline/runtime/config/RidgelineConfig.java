@@ -112,7 +112,7 @@ public interface RidgelineConfig {
     /// Timeouts and intervals.
     Timings timings();
 
-    /// The handling of a host that is much slower than its peers.
+    /// The handling of a host that is much slower than its peers, or has a full disk.
     Health health();
 
     /// Upgrades to a release with a newer version of the logs.
@@ -453,7 +453,7 @@ public interface RidgelineConfig {
         Duration pluginStart();
     }
 
-    /// The handling of a host that is much slower than its peers.
+    /// The handling of a host that is much slower than its peers, or has a full disk.
     interface Health {
         /// Whether a sick node hands its partitions over and sends its callers to other nodes. If
         /// not, it only reports the finding `HOST_SICK`.

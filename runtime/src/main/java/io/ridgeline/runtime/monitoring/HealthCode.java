@@ -17,7 +17,7 @@ enum HealthCode {
             "Run 'ridgeline partition list' to find the replicas that lag, and check their disks and connections."),
     HOST_SICK(
             false,
-            "Check the disk, the network and the neighbours of this host, or replace it. The finding ends by itself once the host is well."),
+            "Check the disk and its free space, the network and the neighbours of this host, or replace it. The finding ends by itself once the host is well."),
     DISK_SLOW(
             false,
             "Move any coordinators that it still has away with 'ridgeline partition transfer --from NODE --to NODE', then check or replace the disk."),

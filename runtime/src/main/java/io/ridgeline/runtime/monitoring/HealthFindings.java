@@ -4,6 +4,7 @@ import io.ridgeline.api.v1.DiskDetails;
 import io.ridgeline.api.v1.HealthFinding;
 import io.ridgeline.api.v1.PeerDetails;
 import io.ridgeline.engine.health.Diagnosis;
+import io.ridgeline.engine.health.HostState;
 import io.ridgeline.runtime.health.DiagnosisText;
 import io.ridgeline.runtime.health.HostHealth;
 import io.ridgeline.runtime.memory.MemoryShare;
@@ -73,6 +74,8 @@ final class HealthFindings {
         String remedy;
         if (!health.handsOver()) {
             remedy = "nothing was moved, because ridgeline.health.hand-over is false";
+        } else if (!health.isAvoided() && diagnosis.state() == HostState.FULL_DISK) {
+            remedy = "it keeps its callers, because other nodes are full or sick, too";
         } else if (!health.isAvoided()) {
             remedy = "nothing can be moved, because no other node is well";
         } else if (coordinated == 0) {

@@ -191,6 +191,23 @@ final class HealthScenarios {
         List<SimNode> followers = List.of(driver.node(1), driver.node(2));
         followers.forEach(node -> node.storage().setFull(true));
         writer.run(5);
+        requireRefusalForSpace(driver);
+        ScenarioDriver.require(
+                followers.stream().noneMatch(node -> health(node).isAvoided()),
+                "reads stay spread when most disks are full",
+                "a follower sends its callers away");
+        // The operator stops one of them to enlarge its disk.
+        driver.crash(driver.node(1));
+        writer.run(5);
+        requireRefusalForSpace(driver);
+        followers.forEach(node -> node.storage().setFull(false));
+        // The remaining follower still counts as sick.
+        writer.run(3);
+        driver.appendAcknowledged(driver.node(0));
+        writer.requireHandovers(0, 0);
+    }
+
+    private static void requireRefusalForSpace(ScenarioDriver driver) {
         AtomicReference<@Nullable AppendResult> result =
                 driver.append(driver.node(0), driver.operation("s"));
         driver.run(1);
@@ -198,11 +215,6 @@ final class HealthScenarios {
                 result.get() instanceof AppendResult.StorageFull,
                 "new events leave a write quorum its space for deleting",
                 "the append ended with " + result.get());
-        followers.forEach(node -> node.storage().setFull(false));
-        // The followers still count as sick.
-        writer.run(3);
-        driver.appendAcknowledged(driver.node(0));
-        writer.requireHandovers(0, 0);
     }
 
     private static void stalledDisk(ScenarioDriver driver) {
