@@ -38,14 +38,13 @@ public final class HostHealth {
     /// Guarded by itself. Nothing is sent under that lock.
     private final HostMonitor monitor;
 
-    private volatile Verdict verdict = new Verdict(Diagnosis.WELL, Set.of(), Set.of());
-
-    /// Only for the timer's thread.
-    private Set<NodeId> fullPeers = Set.of();
+    private volatile Verdict verdict = new Verdict(Diagnosis.WELL, Set.of(), Set.of(), Set.of());
 
     /// @param sick the nodes that should not coordinate
     /// @param avoided the nodes that callers should leave
-    private record Verdict(Diagnosis diagnosis, Set<NodeId> sick, Set<NodeId> avoided) {}
+    /// @param full the peers without space for new events
+    private record Verdict(
+            Diagnosis diagnosis, Set<NodeId> sick, Set<NodeId> avoided, Set<NodeId> full) {}
 
     /// @param endLongCalls ends all subscriptions and members with an error, without blocking
     public HostHealth(
@@ -111,7 +110,6 @@ public final class HostHealth {
         HostLoad load = meter.load(System.nanoTime());
         HealthMessage probe;
         Verdict next;
-        Set<NodeId> full;
         synchronized (monitor) {
             long now = System.nanoTime();
             loops.forEach(
@@ -119,17 +117,14 @@ public final class HostHealth {
             monitor.setBehind(loops.stream().anyMatch(loop -> loop.activity().isBehind()));
             monitor.setDiskFull(loops.stream().anyMatch(loop -> loop.activity().isDiskFull()));
             probe = monitor.onTimer(peers, load, now);
-            full = monitor.fullPeers();
             next =
-                    acts
-                            ? new Verdict(monitor.diagnosis(), monitor.sickNodes(), avoided())
-                            : new Verdict(monitor.diagnosis(), Set.of(), Set.of());
+                    new Verdict(
+                            monitor.diagnosis(),
+                            acts ? monitor.sickNodes() : Set.of(),
+                            acts ? avoided() : Set.of(),
+                            monitor.fullPeers());
         }
         peers.forEach(peer -> send(peer, probe));
-        if (!full.equals(fullPeers)) {
-            fullPeers = full;
-            loops.forEach(loop -> loop.submit((shard, _) -> shard.onFullPeers(full)));
-        }
         apply(next, loops);
     }
 
@@ -155,6 +150,9 @@ public final class HostHealth {
         verdict = next;
         if (!next.sick().equals(last.sick())) {
             loops.forEach(loop -> loop.submit((shard, now) -> shard.onSickNodes(next.sick(), now)));
+        }
+        if (!next.full().equals(last.full())) {
+            loops.forEach(loop -> loop.submit((shard, _) -> shard.onFullPeers(next.full())));
         }
 
         boolean isSick = next.diagnosis().state().isSick();
