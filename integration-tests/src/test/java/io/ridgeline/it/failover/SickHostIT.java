@@ -10,13 +10,12 @@ import io.kurrent.dbclient.proto.gossip.GossipGrpc;
 import io.kurrent.dbclient.proto.gossip.GossipOuterClass.MemberInfo;
 import io.kurrent.dbclient.proto.shared.Shared;
 import io.restassured.RestAssured;
-import io.ridgeline.api.v1.GetNodeDetailsRequest;
-import io.ridgeline.api.v1.HealthFinding;
 import io.ridgeline.api.v1.SubscribeFrame;
 import io.ridgeline.api.v1.SubscribeRequest;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.it.chaos.NetworkProxy;
 import io.ridgeline.it.load.ClusterLoad;
+import io.ridgeline.it.process.Findings;
 import io.ridgeline.it.process.LocalCluster;
 import io.ridgeline.it.process.SlowDisk;
 import io.ridgeline.it.process.TestEnvironment;
@@ -95,15 +94,7 @@ class SickHostIT {
     }
 
     private static List<String> diagnoses(int node) {
-        return cluster
-                .node(node)
-                .admin()
-                .getNodeDetails(GetNodeDetailsRequest.getDefaultInstance())
-                .getFindingsList()
-                .stream()
-                .filter(finding -> finding.getCode().equals("HOST_SICK"))
-                .map(HealthFinding::getMessage)
-                .toList();
+        return Findings.diagnoses(cluster.node(node));
     }
 
     private static void awaitDiagnosis(int node, String... parts) {

@@ -3,9 +3,11 @@ package io.ridgeline.it.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ridgeline.api.v1.GetNodeDetailsRequest;
+import io.ridgeline.api.v1.HealthFinding;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.RidgelineException;
 import java.time.Duration;
+import java.util.List;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 
@@ -33,14 +35,20 @@ public final class Findings {
     public static void awaitSick(Node node, String evidence) {
         polling()
                 .untilAsserted(() ->
-                        assertThat(
-                                        node.admin()
-                                                .getNodeDetails(
-                                                        GetNodeDetailsRequest.getDefaultInstance())
-                                                .getFindingsList())
-                                .anyMatch(finding ->
-                                        finding.getCode().equals("HOST_SICK")
-                                                && finding.getMessage().contains(evidence)));
+                        assertThat(diagnoses(node))
+                                .anyMatch(message -> message.contains(evidence)));
+    }
+
+    /// {@return the messages of a node's findings `HOST_SICK`}
+    public static List<String> diagnoses(Node node) {
+        return node
+                .admin()
+                .getNodeDetails(GetNodeDetailsRequest.getDefaultInstance())
+                .getFindingsList()
+                .stream()
+                .filter(finding -> finding.getCode().equals("HOST_SICK"))
+                .map(HealthFinding::getMessage)
+                .toList();
     }
 
     /// Waits until all replicas are intact and up to date. Only the marks of recoveries remain.
