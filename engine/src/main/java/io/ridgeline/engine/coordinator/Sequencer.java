@@ -275,8 +275,10 @@ public final class Sequencer {
                 : appendBytesFree();
     }
 
-    /// {@return the space for new events} Followers take whatever they are sent, so there is none
-    /// if a write quorum would have to use its space for deleting (U10).
+    /// {@return the number of bytes that new events may take}
+    ///
+    /// The result is 0 if the write quorum needs a follower with a full disk. That follower would
+    /// store the events in the space that it keeps for deleting (U10).
     public long appendBytesFree() {
         return quorumContact.needsFullPeers() ? 0 : context.appendBytesFree();
     }
