@@ -6,6 +6,7 @@ import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.api.forms.Release;
 import io.ridgeline.runtime.config.NodeVersion;
 import io.ridgeline.runtime.node.Node;
+import io.ridgeline.runtime.node.service.ClientPorts;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.eclipse.microprofile.config.ConfigProvider;
@@ -18,9 +19,11 @@ public final class NodeApplication implements QuarkusApplication {
     private static volatile boolean json;
 
     private final Node node;
+    private final ClientPorts ports;
 
-    NodeApplication(Node node) {
+    NodeApplication(Node node, ClientPorts ports) {
         this.node = node;
+        this.ports = ports;
     }
 
     static void setJson(boolean value) {
@@ -29,6 +32,7 @@ public final class NodeApplication implements QuarkusApplication {
 
     @Override
     public int run(String... args) throws Exception {
+        ports.countConnections();
         // Replicas on other nodes may need time. Meanwhile, the health check reports that the node
         // is not ready.
         while (!node.isReady() && node.isAlive() && !node.hasFailed() && !node.isStopping()) {

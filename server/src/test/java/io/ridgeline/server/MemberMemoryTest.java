@@ -44,7 +44,8 @@ class MemberMemoryTest {
                                 != null);
         BlockingClientCall<ConsumeRequest, ConsumeResponse> member =
                 ConsumerGroupsGrpc.newBlockingV2Stub(channel).consume();
-        memory.take(memory.limitBytes());
+        long ofSubscribers = memory.limitBytes() / 8 * 7;
+        memory.take(ofSubscribers);
         try {
             member.write(
                     ConsumeRequest.newBuilder()
@@ -55,7 +56,7 @@ class MemberMemoryTest {
                     .hasMessageContainingAll(
                             "RESOURCE_EXHAUSTED", "no memory for another subscription or member");
         } finally {
-            memory.release(memory.limitBytes());
+            memory.release(ofSubscribers);
         }
     }
 }

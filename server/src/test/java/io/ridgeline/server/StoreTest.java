@@ -24,6 +24,7 @@ import io.ridgeline.runtime.access.Caller;
 import io.ridgeline.runtime.access.Credentials;
 import io.ridgeline.runtime.call.UnaryResponses;
 import io.ridgeline.runtime.memory.MemoryShare;
+import io.ridgeline.runtime.memory.MemoryUse;
 import io.ridgeline.runtime.node.Node;
 import io.ridgeline.runtime.read.scan.ScanRequest;
 import io.ridgeline.runtime.store.Store;
@@ -56,6 +57,10 @@ class StoreTest {
 
     @Inject Stores stores;
     @Inject Node node;
+
+    private MemoryShare memory() {
+        return node.features().memory().share(MemoryUse.SUBSCRIPTIONS);
+    }
 
     private EventStoreGrpc.EventStoreBlockingStub store() {
         return EventStoreGrpc.newBlockingStub(channel).withDeadlineAfter(60, TimeUnit.SECONDS);
@@ -127,14 +132,15 @@ class StoreTest {
         long ordinal = store().append(Requests.append(stream)).getLastOrdinal();
 
         assertThat(door().first(last, StoredEvent::ordinal).join()).contains(ordinal);
-        await().until(() -> stores.callMemory().usedBytes() == 0);
+        await().until(() -> memory().usedBytes() == 0);
     }
 
     @Test
-    void readsHaveMemoryThatSubscriptionsCannotTake() {
-        MemoryShare memory = stores.callMemory();
+    void readsHaveMemoryThatSubscriptionsCannotTakeAndSoHaveAppends() {
+        MemoryShare memory = memory();
         await().until(() -> memory.usedBytes() == 0);
-        long ofSubscribers = memory.limitBytes() / 16 * 15;
+        long ofSubscribers = memory.limitBytes() / 8 * 7;
+        long ofReaders = memory.limitBytes() / 32 * 3;
         store().append(Requests.append(stream));
         SubscribeRequest subscription =
                 SubscribeRequest.newBuilder()
@@ -147,12 +153,12 @@ class StoreTest {
                             "RESOURCE_EXHAUSTED", "no memory for another subscription");
             assertThat(read(ReadStreamRequest.newBuilder().setStream(stream))).hasSize(1);
 
-            memory.take(memory.limitBytes());
+            memory.take(ofReaders);
             assertThatThrownBy(() -> read(ReadStreamRequest.newBuilder().setStream(stream)))
-                    .hasMessageContainingAll("RESOURCE_EXHAUSTED", "no memory for another read");
+                    .hasMessageContainingAll("RESOURCE_EXHAUSTED", "no memory for another call");
             store().append(Requests.append(stream));
         } finally {
-            memory.release(memory.usedBytes());
+            memory.release(ofSubscribers + ofReaders);
         }
     }
 

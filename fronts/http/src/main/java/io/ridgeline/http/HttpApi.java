@@ -18,6 +18,7 @@ import io.ridgeline.runtime.access.AccessControl;
 import io.ridgeline.runtime.access.Caller;
 import io.ridgeline.runtime.access.Credentials;
 import io.ridgeline.runtime.access.RequestOrigin;
+import io.ridgeline.runtime.call.ClientConnection;
 import io.ridgeline.runtime.config.RidgelineConfig;
 import io.ridgeline.runtime.context.RunningNode;
 import io.ridgeline.runtime.memory.MemoryUse;
@@ -132,7 +133,7 @@ public final class HttpApi {
                     Credentials.of(
                             request.getHeader(HttpHeaders.AUTHORIZATION), request.sslSession());
             if (browsers.admit(request, credentials, reply)) {
-                Exchange.Login login = logIn(request, credentials, reply);
+                Exchange.Login login = logIn(routing, credentials, reply);
                 Route.Match match = find(request, reply);
                 match.route()
                         .handler()
@@ -145,9 +146,11 @@ public final class HttpApi {
     }
 
     /// Precedes the calls, so that a stranger's body takes no memory.
-    private Exchange.Login logIn(HttpServerRequest request, Credentials credentials, Reply reply) {
+    private Exchange.Login logIn(RoutingContext routing, Credentials credentials, Reply reply) {
+        HttpServerRequest request = routing.request();
         Caller caller = new Caller(credentials, request.remoteAddress().hostAddress());
         try {
+            ClientConnection.requireMemory(routing);
             return new Exchange.Login(caller, stores.logIn(caller));
         } catch (RefusedException e) {
             if (e.refusal().code() != ErrorCode.UNAUTHENTICATED

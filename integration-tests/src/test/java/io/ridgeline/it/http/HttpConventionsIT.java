@@ -95,10 +95,7 @@ class HttpConventionsIT {
                     .isEqualTo(http.given().get(path).statusCode());
         }
         http.given().accept("text/event-stream").head("/events").then().statusCode(200);
-        Awaitility.await()
-                .atMost(PATIENCE)
-                .until(() ->
-                        node.metric("ridgeline_memory_used_bytes", "use=\"subscriptions\"") == 0);
+        Awaitility.await().atMost(PATIENCE).until(node::holdsNoCall);
     }
 
     @Test

@@ -259,10 +259,7 @@ class MemoryIT {
         } finally {
             channel.shutdownNow();
         }
-        Awaitility.await()
-                .atMost(Duration.ofMinutes(1))
-                .until(() ->
-                        node.metric("ridgeline_memory_used_bytes", "use=\"subscriptions\"") == 0);
+        Awaitility.await().atMost(Duration.ofMinutes(1)).until(node::holdsNoCall);
     }
 
     /// Without a limit, the patterns of these reads would take more than the heap.
@@ -336,10 +333,7 @@ class MemoryIT {
         } finally {
             channel.shutdownNow();
         }
-        Awaitility.await()
-                .atMost(Duration.ofMinutes(1))
-                .until(() ->
-                        node.metric("ridgeline_memory_used_bytes", "use=\"subscriptions\"") == 0);
+        Awaitility.await().atMost(Duration.ofMinutes(1)).until(node::holdsNoCall);
     }
 
     private static Stream<Named<Filter>> expensiveFilters() {

@@ -37,6 +37,8 @@ public final class Node implements AutoCloseable {
     private static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
+    private static final int CONNECTION_BYTES = 8 << 10;
+
     private final Command.Running running;
     private final Path data;
     private final JsonNode ready;
@@ -138,8 +140,18 @@ public final class Node implements AutoCloseable {
     ///
     /// @param labels such as `node="n1"`
     public double metric(String name, String... labels) {
-        return metrics()
-                .lines()
+        return sum(metrics(), name, labels);
+    }
+
+    /// {@return whether clients have no memory but that of plain connections, and of this request}
+    public boolean holdsNoCall() {
+        String metrics = metrics();
+        return sum(metrics, "ridgeline_memory_used_bytes", "use=\"subscriptions\"")
+                < (sum(metrics, "ridgeline_client_connections") + 1) * CONNECTION_BYTES;
+    }
+
+    private static double sum(String metrics, String name, String... labels) {
+        return metrics.lines()
                 .filter(line -> line.startsWith(name + "{") || line.startsWith(name + " "))
                 .filter(line -> Stream.of(labels).allMatch(line::contains))
                 .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))

@@ -1,11 +1,14 @@
 package io.ridgeline.runtime.call;
 
+import io.grpc.InternalMetadata;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerStreamTracer;
 import io.ridgeline.api.v1.ErrorCode;
+import io.ridgeline.runtime.call.ClientBudget.Kind;
 import io.ridgeline.runtime.memory.MemoryShare;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.wire.ByteArrayMarshaller;
@@ -13,7 +16,8 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Limits the size, duration and total memory of requests while they arrive.
+/// Limits the number of calls, and the size, duration and total memory of requests while they
+/// arrive.
 ///
 /// gRPC itself limits only the size of each request, and gives no reason when it refuses one.
 ///
@@ -33,15 +37,22 @@ public final class RequestLimiter extends ServerStreamTracer.Factory implements 
     private static final long RETRY_AFTER_MILLIS = 500;
 
     private final MemoryShare memory;
+    private final ClientBudget clients;
     private final long requestBytesMax;
     private final Duration requestTimeout;
     private final Set<TrackedCall> calls = ConcurrentHashMap.newKeySet();
 
     /// @param memory the memory for requests that are not complete
+    /// @param clients has the memory for the calls themselves
     /// @param requestBytesMax the maximum size of a request message
     /// @param requestTimeout the time within which a request must arrive completely
-    public RequestLimiter(MemoryShare memory, long requestBytesMax, Duration requestTimeout) {
+    public RequestLimiter(
+            MemoryShare memory,
+            ClientBudget clients,
+            long requestBytesMax,
+            Duration requestTimeout) {
         this.memory = memory;
+        this.clients = clients;
         this.requestBytesMax = requestBytesMax;
         this.requestTimeout = requestTimeout;
     }
@@ -60,10 +71,32 @@ public final class RequestLimiter extends ServerStreamTracer.Factory implements 
         if (tracked == null) {
             return next.startCall(call, headers);
         }
+        Kind kind = kindOf(call.getMethodDescriptor());
+        long bytes = ClientBudget.CALL_BYTES + bytesOf(headers);
+        if (!clients.tryTake(kind, bytes)) {
+            clients.refusal(kind, bytes).end(call::close);
+            return new ServerCall.Listener<>() {};
+        }
+        tracked.onAdmitted(bytes, kind == Kind.APPEND && clients.isUsingReserve());
         tracked.onMethodKnown(
                 call.getMethodDescriptor().getType().clientSendsOneMessage(),
                 refusal -> refusal.end(call::close));
         return new LimitedListener<>(next.startCall(call, headers), tracked, this);
+    }
+
+    private static Kind kindOf(MethodDescriptor<?, ?> method) {
+        if (method.getType() == MethodDescriptor.MethodType.BIDI_STREAMING) {
+            return Kind.STREAMING_CALL;
+        }
+        return method.getFullMethodName().contains("/Append") ? Kind.APPEND : Kind.CALL;
+    }
+
+    private static long bytesOf(Metadata headers) {
+        long bytes = 0;
+        for (byte[] part : InternalMetadata.serialize(headers)) {
+            bytes += part.length;
+        }
+        return bytes;
     }
 
     /// Refuses requests that take too long and, if memory is short, those that have stalled. Called
@@ -78,6 +111,8 @@ public final class RequestLimiter extends ServerStreamTracer.Factory implements 
                 call.refuse(late(requestTimeout));
             } else if (memoryIsShort && call.isStalledSince(lastArrival)) {
                 call.refuse(overloaded());
+            } else if (call.isIdleInReserveSince(lastArrival)) {
+                call.reset();
             }
             call.tick();
         }
@@ -107,6 +142,10 @@ public final class RequestLimiter extends ServerStreamTracer.Factory implements 
 
     void release(long bytes) {
         memory.release(bytes);
+    }
+
+    void releaseCall(long bytes) {
+        clients.release(bytes);
     }
 
     boolean tryTakeWindow() {

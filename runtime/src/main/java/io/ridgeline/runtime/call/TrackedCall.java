@@ -40,6 +40,8 @@ public final class TrackedCall extends ServerStreamTracer {
     private volatile @Nullable Consumer<Refusal> onRefused;
     private volatile Context.@Nullable CancellableContext context;
     private volatile @Nullable Runnable onTick;
+    private volatile boolean isInReserve;
+    private long callBytes;
     private boolean paused;
     private boolean closed;
 
@@ -58,6 +60,17 @@ public final class TrackedCall extends ServerStreamTracer {
                 callContext.withValue(KEY, this).withCancellation();
         context = cancellable;
         return cancellable;
+    }
+
+    /// Takes over the memory for the call itself, and returns it when the call ends.
+    ///
+    /// @param inReserve whether it is the last memory, which only an active append may keep
+    synchronized void onAdmitted(long bytes, boolean inReserve) {
+        isInReserve = inReserve;
+        callBytes = bytes;
+        if (closed) {
+            close();
+        }
     }
 
     /// Called once the server knows the method.
@@ -158,6 +171,8 @@ public final class TrackedCall extends ServerStreamTracer {
     private synchronized void close() {
         resume();
         closed = true;
+        limiter.releaseCall(callBytes);
+        callBytes = 0;
     }
 
     /// Resets the call, and drops the responses that its client has not read yet.
@@ -195,6 +210,12 @@ public final class TrackedCall extends ServerStreamTracer {
         int now = state.get();
         return (now == REQUEST_ARRIVING || (now == REQUEST_PENDING && isUnary))
                 && requestStartNanos - nanos < 0;
+    }
+
+    /// {@return whether the call has memory of the reserve, and has waited for its client since a
+    /// time}
+    boolean isIdleInReserveSince(long nanos) {
+        return isInReserve && state.get() != REQUESTS_COMPLETE && lastArrivalNanos - nanos < 0;
     }
 
     /// {@return whether a part of a request has arrived, but nothing since a time}

@@ -14,8 +14,8 @@ public enum MemoryUse {
     /// Events that were read for the members of consumer groups, and are not handled yet. More
     /// would only read further ahead, and leave a large heap too little room.
     GROUPS(Kind.HEAP, 2, 32L << 20),
-    /// The calls, filters and merges of reads, subscriptions and members, whether or not they are
-    /// idle.
+    /// The connections and calls of clients, and the filters and merges of reads, subscriptions and
+    /// members, whether or not they are idle.
     SUBSCRIPTIONS(Kind.HEAP, 10, 1L << 30),
     /// Requests that have not arrived completely.
     REQUESTS(Kind.DIRECT, 8),

@@ -12,6 +12,7 @@ import io.ridgeline.engine.context.EngineEvent;
 import io.ridgeline.engine.state.QuorumInUse;
 import io.ridgeline.engine.state.Role;
 import io.ridgeline.runtime.access.AccessControl;
+import io.ridgeline.runtime.call.ClientBudget;
 import io.ridgeline.runtime.context.RunningNode;
 import io.ridgeline.runtime.memory.MemoryShare;
 import io.ridgeline.runtime.memory.MemoryUse;
@@ -191,6 +192,13 @@ public final class NodeMetrics implements ShardLoopListener {
     public void register(AccessControl access) {
         FunctionCounter.builder("ridgeline.denied.calls", access, AccessControl::deniedCalls)
                 .description("Calls without valid credentials or without the necessary rights")
+                .register(registry);
+    }
+
+    /// Registers the number of connections.
+    public void register(ClientBudget clients) {
+        Gauge.builder("ridgeline.client.connections", clients::connections)
+                .description("Connections to the gRPC port and to the management port")
                 .register(registry);
     }
 

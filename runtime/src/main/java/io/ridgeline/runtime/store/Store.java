@@ -188,7 +188,7 @@ public final class Store {
     /// @throws RefusedException if it may not read
     public MemberCall consume(MemberClient client) {
         CallAccess caller = permitted(ConsumerGroupsGrpc.getConsumeMethod());
-        CallMemory memory = new CallMemory(node.callMemory(), translated != null, true);
+        CallMemory memory = new CallMemory(node.clients(), translated != null, true);
         MemberCall member =
                 node.groups()
                         .consume(
@@ -333,7 +333,7 @@ public final class Store {
         ReadService reads = node.reads();
         ReadScope scope = reads.scope(isLocalOnly);
         CallMemory memory =
-                new CallMemory(node.callMemory(), translated != null, method.equals(SUBSCRIBE));
+                new CallMemory(node.clients(), translated != null, method.equals(SUBSCRIBE));
 
         ReadTask<N> task =
                 new ReadTask<>(

@@ -7,9 +7,9 @@ import io.ridgeline.runtime.access.CallAccess;
 import io.ridgeline.runtime.access.Caller;
 import io.ridgeline.runtime.access.OpenCalls;
 import io.ridgeline.runtime.append.AppendService;
+import io.ridgeline.runtime.call.ClientBudget;
 import io.ridgeline.runtime.call.UnreadResponses;
 import io.ridgeline.runtime.group.GroupService;
-import io.ridgeline.runtime.memory.MemoryShare;
 import io.ridgeline.runtime.rank.RankService;
 import io.ridgeline.runtime.read.ReadService;
 import io.ridgeline.runtime.retention.RetentionService;
@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 ///
 /// @param logins ends long calls when the rights of their user change
 /// @param unreadResponses shared by all calls of the node
-/// @param callMemory for reads and subscriptions themselves
+/// @param clients has the memory for reads and subscriptions themselves
 public record Stores(
         AppendService appends,
         RetentionService retention,
@@ -32,7 +32,7 @@ public record Stores(
         AccessControl access,
         OpenCalls logins,
         UnreadResponses unreadResponses,
-        MemoryShare callMemory) {
+        ClientBudget clients) {
     private static final long NO_DEADLINE_NANOS = TimeUnit.DAYS.toNanos(365);
 
     /// {@return the store for a caller of another protocol than ours} It has the deadline of the

@@ -22,7 +22,8 @@ class RequestLimiterTest {
     private static final Duration LONG = Duration.ofHours(1);
 
     private final MemoryShare memory = new MemoryShare(1_000 * KB);
-    private RequestLimiter limiter = new RequestLimiter(memory, 500 * KB, LONG);
+    private RequestLimiter limiter =
+            new RequestLimiter(memory, new ClientBudget(new MemoryShare(1 << 20)), 500 * KB, LONG);
 
     private final class Request {
         final TrackedCall call = (TrackedCall) limiter.newServerStreamTracer("m", new Metadata());
@@ -83,7 +84,12 @@ class RequestLimiterTest {
     @Test
     void theRefusalOfALargeMessageSaysHowItsLimitFollowsFromTheKey() {
         long limit = 65_536 + RequestLimiter.MESSAGE_OVERHEAD_BYTES;
-        limiter = new RequestLimiter(new MemoryShare(4 * limit), limit, LONG);
+        limiter =
+                new RequestLimiter(
+                        new MemoryShare(4 * limit),
+                        new ClientBudget(new MemoryShare(1 << 20)),
+                        limit,
+                        LONG);
         TrackedCall call = (TrackedCall) limiter.newServerStreamTracer("m", new Metadata());
         List<Refusal> refusals = new ArrayList<>();
         call.onMethodKnown(true, refusals::add);
@@ -136,7 +142,12 @@ class RequestLimiterTest {
 
     @Test
     void aRequestThatTakesTooLongIsRefusedWhateverItsSize() {
-        limiter = new RequestLimiter(memory, 500 * KB, Duration.ofNanos(1));
+        limiter =
+                new RequestLimiter(
+                        memory,
+                        new ClientBudget(new MemoryShare(1 << 20)),
+                        500 * KB,
+                        Duration.ofNanos(1));
         Request silent = new Request();
         Request complete = new Request().with(1);
         complete.complete();
@@ -151,7 +162,12 @@ class RequestLimiterTest {
 
     @Test
     void aStreamMayPauseBetweenRequests() {
-        limiter = new RequestLimiter(memory, 500 * KB, Duration.ofNanos(1));
+        limiter =
+                new RequestLimiter(
+                        memory,
+                        new ClientBudget(new MemoryShare(1 << 20)),
+                        500 * KB,
+                        Duration.ofNanos(1));
         TrackedCall stream = (TrackedCall) limiter.newServerStreamTracer("m", new Metadata());
         List<Refusal> refusals = new ArrayList<>();
         stream.onMethodKnown(false, refusals::add);

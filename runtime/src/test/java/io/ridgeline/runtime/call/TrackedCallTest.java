@@ -37,7 +37,11 @@ class TrackedCallTest {
     void aResetEndsACallWhoseClientReadsNothing() throws Exception {
         CompletableFuture<TrackedCall> call = new CompletableFuture<>();
         RequestLimiter limiter =
-                new RequestLimiter(new MemoryShare(1 << 20), 1 << 20, Duration.ofMinutes(1));
+                new RequestLimiter(
+                        new MemoryShare(1 << 20),
+                        new ClientBudget(new MemoryShare(1 << 20)),
+                        1 << 20,
+                        Duration.ofMinutes(1));
         Server server =
                 NettyServerBuilder.forAddress(
                                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))

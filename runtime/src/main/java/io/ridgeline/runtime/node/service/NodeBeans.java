@@ -9,6 +9,7 @@ import io.quarkus.runtime.StartupEvent;
 import io.ridgeline.runtime.access.AccessControl;
 import io.ridgeline.runtime.access.OpenCalls;
 import io.ridgeline.runtime.access.audit.AuditLog;
+import io.ridgeline.runtime.call.ClientBudget;
 import io.ridgeline.runtime.config.NodeConfiguration;
 import io.ridgeline.runtime.config.RidgelineConfig;
 import io.ridgeline.runtime.erasure.ErasureService;
@@ -127,6 +128,15 @@ final class NodeBeans {
 
     @Produces
     @Singleton
+    ClientBudget clientBudget(Node node, NodeMetrics metrics) {
+        ClientBudget clients =
+                new ClientBudget(node.features().memory().share(MemoryUse.SUBSCRIPTIONS));
+        metrics.register(clients);
+        return clients;
+    }
+
+    @Produces
+    @Singleton
     RankService ranks(Node node) {
         return new RankService(node.features().context(), node.features().reads());
     }
@@ -140,7 +150,8 @@ final class NodeBeans {
             ErasureService erasures,
             AuditLog audit,
             AccessControl access,
-            OpenCalls openCalls) {
+            OpenCalls openCalls,
+            ClientBudget clients) {
         Features features = node.features();
         return new Stores(
                 features.appends(),
@@ -153,7 +164,7 @@ final class NodeBeans {
                 access,
                 openCalls,
                 features.unreadResponses(),
-                features.memory().share(MemoryUse.SUBSCRIPTIONS));
+                clients);
     }
 
     @Produces

@@ -1,0 +1,129 @@
+package io.ridgeline.runtime.call;
+
+import io.ridgeline.api.v1.ErrorCode;
+import io.ridgeline.runtime.memory.MemoryShare;
+import io.ridgeline.runtime.refusal.Refusal;
+import java.util.LinkedHashSet;
+import java.util.SequencedSet;
+import java.util.concurrent.TimeUnit;
+import org.jboss.logging.Logger;
+
+/// Divides one share of the heap among the connections and calls of clients, and closes idle
+/// connections when it runs short (decision 17). Thread-safe.
+public final class ClientBudget {
+    /// The size of a call in the transport, without its headers.
+    static final int CALL_BYTES = 4 << 10;
+
+    private static final Logger LOG = Logger.getLogger(ClientBudget.class);
+    private static final int PARTS = 32;
+    private static final long IDLE_AFTER_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long SEARCH_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long WARNING_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    /// The users of memory, each with the 32nds of the share beyond which it is refused.
+    public enum Kind {
+        SUBSCRIPTION("subscription or member", 28),
+        STREAMING_CALL("streaming call", 30),
+        READ("read", 31),
+        CALL("call", 31),
+        CONNECTION("connection", 31),
+        APPEND("append", 32);
+
+        private final String noun;
+        private final int parts;
+
+        Kind(String noun, int parts) {
+            this.noun = noun;
+            this.parts = parts;
+        }
+    }
+
+    /// A connection that can give up its memory.
+    interface Connection {
+        /// {@return whether it has no call, and nothing has arrived since a time}
+        boolean isIdleSince(long nanos);
+
+        /// Returns its memory at once, and begins to close it.
+        void evict();
+    }
+
+    private final MemoryShare share;
+    private final SequencedSet<Connection> connections = new LinkedHashSet<>();
+    private long nextSearchNanos = System.nanoTime();
+    private long nextWarningNanos = nextSearchNanos;
+
+    public ClientBudget(MemoryShare share) {
+        this.share = share;
+    }
+
+    /// Takes memory, if necessary from idle connections.
+    ///
+    /// @return whether there was enough
+    boolean tryTake(Kind kind, long bytes) {
+        while (!share.tryTake(bytes, limitBytes(kind))) {
+            if (!evictOne()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    void release(long bytes) {
+        share.release(bytes);
+    }
+
+    /// {@return whether the part that only appends may take is in use}
+    boolean isUsingReserve() {
+        return share.usedBytes() > limitBytes(Kind.CALL);
+    }
+
+    /// {@return the error for a call that did not get its memory}
+    Refusal refusal(Kind kind, long bytes) {
+        return Refusal.of(
+                ErrorCode.OVERLOADED,
+                "this node has no memory for another %s, which needs %,d KiB of %,d KiB for all connections and calls; use another node, or raise RIDGELINE_HEAP"
+                        .formatted(
+                                kind.noun, Math.ceilDiv(bytes, 1_024), limitBytes(kind) / 1_024));
+    }
+
+    private long limitBytes(Kind kind) {
+        return share.limitBytes() / PARTS * kind.parts;
+    }
+
+    /// {@return the number of connections on both ports}
+    public synchronized int connections() {
+        return connections.size();
+    }
+
+    synchronized void add(Connection connection) {
+        connections.add(connection);
+    }
+
+    synchronized void remove(Connection connection) {
+        connections.remove(connection);
+    }
+
+    /// Busy connections go to the end of the line, so that a search rarely visits them twice.
+    private synchronized boolean evictOne() {
+        long now = System.nanoTime();
+        if (now - nextSearchNanos < 0) {
+            return false;
+        }
+        if (now - nextWarningNanos >= 0) {
+            nextWarningNanos = now + WARNING_PAUSE_NANOS;
+            LOG.warnf(
+                    "the memory for clients is exhausted, with %,d connections; closing idle ones and refusing new calls; look for a client that leaks connections or calls, or raise RIDGELINE_HEAP",
+                    connections.size());
+        }
+        for (int left = connections.size(); left > 0; left--) {
+            Connection oldest = connections.removeFirst();
+            if (oldest.isIdleSince(now - IDLE_AFTER_NANOS)) {
+                oldest.evict();
+                return true;
+            }
+            connections.addLast(oldest);
+        }
+        nextSearchNanos = now + SEARCH_PAUSE_NANOS;
+        return false;
+    }
+}

@@ -1,0 +1,78 @@
+package io.ridgeline.runtime.node.service;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ServerChannel;
+import io.netty.channel.SingleThreadEventLoop;
+import io.netty.util.concurrent.EventExecutor;
+import io.quarkus.vertx.http.ManagementInterface;
+import io.ridgeline.runtime.call.ClientBudget;
+import io.ridgeline.runtime.call.ClientConnection;
+import io.vertx.core.Vertx;
+import io.vertx.core.impl.VertxInternal;
+import jakarta.annotation.Priority;
+import jakarta.enterprise.event.Observes;
+import jakarta.inject.Singleton;
+import java.net.InetSocketAddress;
+import org.eclipse.microprofile.config.ConfigProvider;
+
+/// Makes the connections to the gRPC port and to the management port count in the memory budget.
+@Singleton
+public final class ClientPorts {
+    private final Vertx vertx;
+    private final ClientBudget budget;
+    private final int grpcPort;
+    private final boolean isEncrypted;
+
+    ClientPorts(Vertx vertx, ClientBudget budget, ClientTls tls) {
+        this.vertx = vertx;
+        this.budget = budget;
+        grpcPort = ConfigProvider.getConfig().getValue("quarkus.grpc.server.port", Integer.class);
+        isEncrypted = tls.context().isPresent();
+    }
+
+    /// Runs before the other observers, so this route precedes all of ours. It has a path, since
+    /// the HTTP API bypasses the routes without one.
+    static void countRequests(@Observes @Priority(-1) ManagementInterface management) {
+        management.router().route("/*").order(Integer.MIN_VALUE).handler(ClientConnection::count);
+    }
+
+    /// Begins to count new connections. Call it once both ports are bound. Neither server shows a
+    /// connection before its first request, but both accept them on the same event loop.
+    public void countConnections() {
+        for (EventExecutor acceptor : ((VertxInternal) vertx).getAcceptorEventLoopGroup()) {
+            SingleThreadEventLoop loop = (SingleThreadEventLoop) acceptor;
+            var _ =
+                    loop.submit(() ->
+                                    loop.registeredChannelsIterator().forEachRemaining(this::guard))
+                            .syncUninterruptibly();
+        }
+    }
+
+    private void guard(Channel port) {
+        if (port instanceof ServerChannel
+                && port.localAddress() instanceof InetSocketAddress address) {
+            port.pipeline().addFirst(new Admission(address.getPort() != grpcPort));
+        }
+    }
+
+    /// Closes a new connection for which there is no memory.
+    private final class Admission extends ChannelInboundHandlerAdapter {
+        private final boolean isHttp;
+
+        Admission(boolean isHttp) {
+            this.isHttp = isHttp;
+        }
+
+        @Override
+        public void channelRead(ChannelHandlerContext context, Object accepted) {
+            Channel connection = (Channel) accepted;
+            if (ClientConnection.admit(budget, connection, isHttp, isEncrypted)) {
+                context.fireChannelRead(connection);
+            } else {
+                connection.unsafe().closeForcibly();
+            }
+        }
+    }
+}
