@@ -42,7 +42,7 @@
             <forkedProcessTimeoutInSeconds>900</forkedProcessTimeoutInSeconds>
             <environmentVariables>
               <PATH>${maven.multiModuleProjectDirectory}${path.separator}${env.PATH}</PATH>
-              <RIDGELINE_JAVA_OPTS>${test.jit}</RIDGELINE_JAVA_OPTS>
+              <RIDGELINE_JAVA_OPTS>${test.processes}</RIDGELINE_JAVA_OPTS>
             </environmentVariables>
           </configuration>
         </plugin>

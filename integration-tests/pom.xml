@@ -32,8 +32,10 @@
     <it.executable/>
     <!-- A checkout of the previous release, which UpgradeIT upgrades; see docs/internals/testing.md. -->
     <it.previous/>
-    <!-- Most tests wait for timeouts half of the time, so two classes run at once. Measurements run alone. -->
-    <it.forks>2</it.forks>
+    <!-- The size of segments, unless a test sets it. A node fills a segment with zeros before it uses it. -->
+    <it.segment>8M</it.segment>
+    <!-- Most tests wait for timeouts half of the time, so three classes run at once. Measurements run alone. -->
+    <it.forks>3</it.forks>
   </properties>
 
   <dependencies>
@@ -333,7 +335,8 @@
             <it.failover.rounds>${it.failover.rounds}</it.failover.rounds>
             <it.stability.restarts>${it.stability.restarts}</it.stability.restarts>
             <it.stability.calm>${it.stability.calm}</it.stability.calm>
-            <test.jit>${test.jit}</test.jit>
+            <test.processes>${test.processes}</test.processes>
+            <it.segment>${it.segment}</it.segment>
             <it.seed>${it.seed}</it.seed>
             <it.executable>${it.executable}</it.executable>
             <it.previous>${it.previous}</it.previous>
@@ -461,6 +464,7 @@
       </activation>
       <properties>
         <it.forks>1</it.forks>
+        <it.segment/>
         <it.kill.rounds>30</it.kill.rounds>
         <it.subscription.readers>100</it.subscription.readers>
         <it.restart.events>1000000</it.restart.events>

@@ -51,6 +51,29 @@
   <build>
     <plugins>
       <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-test</id>
+            <configuration>
+              <groups>!mutants</groups>
+            </configuration>
+          </execution>
+          <!-- Each mutant loads the engine anew, and ends before the optimizing compiler pays off. -->
+          <execution>
+            <id>mutants</id>
+            <goals>
+              <goal>test</goal>
+            </goals>
+            <configuration>
+              <groups>mutants</groups>
+              <argLine>@{argLine} ${test.jvm} -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC</argLine>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <!-- simulation/run puts these on its class path -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
@@ -80,30 +103,14 @@
         <test.timeout>45m</test.timeout>
       </properties>
     </profile>
-    <!-- These tests use no real time, so in .ci/verify they get the processor time that the integration tests leave idle. -->
+    <!-- These tests use no real time, so in .ci/verify they get the processor time that the other modules leave idle. -->
     <profile>
-      <id>beside-integration-tests</id>
+      <id>low-priority</id>
       <activation>
         <property>
           <name>it.prepared</name>
         </property>
       </activation>
-      <dependencies>
-        <!-- For the build order only: that module starts together with integration-tests. -->
-        <dependency>
-          <groupId>io.ridgeline</groupId>
-          <artifactId>ridgeline-compatibility</artifactId>
-          <version>${project.version}</version>
-          <type>pom</type>
-          <scope>test</scope>
-          <exclusions>
-            <exclusion>
-              <groupId>*</groupId>
-              <artifactId>*</artifactId>
-            </exclusion>
-          </exclusions>
-        </dependency>
-      </dependencies>
       <build>
         <plugins>
           <plugin>

@@ -670,9 +670,7 @@ class AccessIT {
         Files.createSymbolicLink(folder.resolve("ridgeline"), TestEnvironment.script());
         String port = Integer.toString(FreePorts.tcp(30));
         try (Command.Running cluster = manual(folder, "login-server", port).start()) {
-            Awaitility.await("a ready cluster")
-                    .atMost(Duration.ofMinutes(2))
-                    .until(() -> cluster.out().contains("Ctrl-C") || !cluster.process().isAlive());
+            cluster.awaitOutput("Ctrl-C");
             Outcome client = manual(folder, "login-client", port).run();
             assertThat(client.exit()).as("%s%n%s", client, cluster.err()).isZero();
             assertThat(client.out()).contains("appended: hello @0", "hello @0  Greeted");

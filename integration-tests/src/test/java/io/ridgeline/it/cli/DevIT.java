@@ -137,12 +137,7 @@ class DevIT {
     }
 
     private static List<JsonNode> ready(Command.Running dev) {
-        await("a ready cluster")
-                .atMost(START)
-                .until(() -> {
-                    assertThat(dev.process().isAlive()).as(dev.err()).isTrue();
-                    return lines(dev).stream().anyMatch(line -> line.has("ready"));
-                });
+        dev.awaitOutput("\"ready\"");
         return lines(dev).stream().filter(line -> line.has("pid")).toList();
     }
 

@@ -22,7 +22,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -42,35 +41,13 @@ class LifecycleIT {
 
     @Test
     void signalsReachANodeStartedByTheScript() {
-        try (Command.Running script =
-                Command.ridgeline(
-                                folder,
-                                "start",
-                                "--json",
-                                "--data",
-                                folder.resolve("data").toString(),
-                                "--port",
-                                "0",
-                                "--management-port",
-                                "0",
-                                "--node",
-                                "alpha")
-                        .start()) {
-            Awaitility.await("a ready node")
-                    .atMost(Duration.ofSeconds(60))
-                    .until(() -> script.out().contains("\n"));
-            JsonNode ready = Outcome.parse(script.out());
-            assertThat(ready.get("ready").asBoolean()).isTrue();
-            assertThat(ready.get("node").asText()).isEqualTo("alpha");
-            assertThat(ready.get("managementPort").asInt()).isPositive();
-            assertThat(
-                            new Cli(folder, ready.get("port").asInt())
-                                    .json("status")
-                                    .get("node")
-                                    .asText())
+        try (Node node = launcher.options("--node", "alpha").start()) {
+            assertThat(node.ready().get("ready").asBoolean()).isTrue();
+            assertThat(node.ready().get("node").asText()).isEqualTo("alpha");
+            assertThat(node.managementPort()).isPositive();
+            assertThat(new Cli(folder, node.port()).json("status").get("node").asText())
                     .isEqualTo("alpha");
-            script.terminate();
-            Outcome outcome = script.await(Duration.ofSeconds(30));
+            Outcome outcome = node.terminate();
             assertThat(outcome.exit()).as("%s", outcome).isZero();
             assertThat(outcome.out().lines()).as("standard output is for the one line").hasSize(1);
         }
@@ -78,21 +55,9 @@ class LifecycleIT {
 
     @Test
     void withoutJsonTheAddressIsPrinted() {
-        try (Command.Running node =
-                Command.ridgeline(
-                                folder,
-                                List.of(
-                                        "start",
-                                        "--data",
-                                        folder.resolve("data").toString(),
-                                        "--port",
-                                        "0",
-                                        "--management-port",
-                                        "0"))
-                        .start()) {
-            Awaitility.await("a friendly line")
-                    .atMost(Duration.ofSeconds(60))
-                    .until(() -> node.out().contains("127.0.0.1:"));
+        try (Command.Running node = launcher.withoutJson().launch()) {
+            node.awaitOutput("127.0.0.1:");
+            assertThat(node.out()).startsWith("Ridgeline node n1 is ready.");
         }
     }
 

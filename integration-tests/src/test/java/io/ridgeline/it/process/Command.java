@@ -45,7 +45,7 @@ public final class Command {
         // The environment of the test run must not affect the nodes.
         environment.put("JAVA_HOME", System.getProperty("java.home"));
         // Also reaches the nodes and commands that a shell starts, such as those of the tour.
-        environment.put("RIDGELINE_JAVA_OPTS", TestEnvironment.compilerOptions());
+        environment.put("RIDGELINE_JAVA_OPTS", TestEnvironment.jvmOptions());
     }
 
     /// {@return a command to run in the given directory}

@@ -281,12 +281,14 @@ public final class Node implements AutoCloseable {
     /// Settings for starting a node, which can be used repeatedly.
     public static final class Launcher {
         private static final String SLOW = "ridgeline.health.slow";
+        private static final String SEGMENT_SIZE = "ridgeline.storage.file.segment-size";
         private final Path data;
         private final Map<String, String> environment = new HashMap<>();
         private final List<String> options = new ArrayList<>();
         private Map<String, String> headers = Map.of();
         private @Nullable Path authority;
         private Path folder;
+        private boolean isJson = true;
         private int managementPort;
         private int port;
         private @Nullable Path checkout;
@@ -345,7 +347,7 @@ public final class Node implements AutoCloseable {
         public Launcher touchingHeap() {
             return environment(
                     "RIDGELINE_JAVA_OPTS",
-                    TestEnvironment.compilerOptions() + " -Xms256m -XX:+AlwaysPreTouch");
+                    TestEnvironment.jvmOptions() + " -Xms256m -XX:+AlwaysPreTouch");
         }
 
         /// Lets partitions stay where they are while no node fails. Otherwise, the oldest node
@@ -374,6 +376,12 @@ public final class Node implements AutoCloseable {
         /// Makes the channels of the [Node] use TLS, and trust the authority in a file.
         public Launcher trusting(Path file) {
             authority = file;
+            return this;
+        }
+
+        /// Makes the node print its messages for people. Only [#launch] works with that.
+        public Launcher withoutJson() {
+            isJson = false;
             return this;
         }
 
@@ -416,12 +424,12 @@ public final class Node implements AutoCloseable {
 
         /// Starts a node without waiting until it is ready.
         public Command.Running launch() {
-            return command("start").start();
+            return command().start();
         }
 
         /// Starts a node that is expected to fail.
         public Outcome startExpectingFailure() {
-            return command("start").run(Duration.ofSeconds(60));
+            return command().run(Duration.ofSeconds(60));
         }
 
         /// Runs `storage verify` on the data of a stopped node.
@@ -447,9 +455,12 @@ public final class Node implements AutoCloseable {
             return options.stream().anyMatch(option -> option.startsWith("-D" + key + "="));
         }
 
-        private Command command(String verb) {
+        private Command command() {
             List<String> arguments = new ArrayList<>();
-            arguments.addAll(List.of(verb, "--json", "--data", data.toString()));
+            arguments.addAll(List.of("start", "--data", data.toString()));
+            if (isJson) {
+                arguments.add("--json");
+            }
             arguments.addAll(
                     List.of(
                             "--port",
@@ -460,6 +471,9 @@ public final class Node implements AutoCloseable {
             // releases lack the key.
             if (checkout == null && isSet("ridgeline.transport.type") && !isSet(SLOW)) {
                 arguments.add("-D" + SLOW + "=2s");
+            }
+            if (!TestEnvironment.segmentSize().isEmpty() && !isSet(SEGMENT_SIZE)) {
+                arguments.add("-D" + SEGMENT_SIZE + "=" + TestEnvironment.segmentSize());
             }
             arguments.addAll(options);
             Command command =

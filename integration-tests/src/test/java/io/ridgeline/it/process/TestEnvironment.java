@@ -54,9 +54,14 @@ public final class TestEnvironment {
         return !executable().isEmpty();
     }
 
-    /// {@return the options for the JIT compilers of nodes and commands}
-    static String compilerOptions() {
-        return System.getProperty("test.jit", "");
+    /// {@return the options for the JVMs of nodes and commands}
+    static String jvmOptions() {
+        return System.getProperty("test.processes", "");
+    }
+
+    /// {@return the size of segments for tests that do not set it; empty for the node's default}
+    static String segmentSize() {
+        return System.getProperty("it.segment", "");
     }
 
     static String executable() {

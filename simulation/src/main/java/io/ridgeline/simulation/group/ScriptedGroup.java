@@ -60,11 +60,14 @@ abstract class ScriptedGroup {
         return Objects.requireNonNull(groups.checker().stored("g"));
     }
 
+    /// Looks less often after the first second, since each look examines all events.
     void awaitEverything() {
-        await(
-                "groups handle every event",
-                30,
-                () -> groups.checker().unfinished(stored()).isEmpty());
+        for (int hundredths = 0; !groups.checker().unfinished(stored()).isEmpty(); ) {
+            require(hundredths < 3_000, "groups handle every event", "not within 30 s");
+            int step = hundredths < 100 ? 1 : 50;
+            run(step / 100.0);
+            hundredths += step;
+        }
     }
 
     void produceRound() {

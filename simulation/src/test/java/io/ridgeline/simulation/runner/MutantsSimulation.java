@@ -2,6 +2,7 @@ package io.ridgeline.simulation.runner;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ridgeline.simulation.scenario.Scenarios;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
@@ -12,6 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Runs the mutants that have no scenario and that the first seeds find. `ScenariosSimulation` runs
 /// the mutants with a scenario, and `simulation/run --mutants` runs all of them.
 @Tag("ci")
+@Tag("mutants")
 class MutantsSimulation {
     private static final int SEEDS = 13;
 
@@ -46,9 +48,11 @@ class MutantsSimulation {
         assertThat(new MutantRunner(SEEDS, _ -> {}).judge(mutant).killed()).isTrue();
     }
 
+    /// `ScenariosSimulation` compiles the others.
     @TestFactory
-    Stream<DynamicTest> patchesApplyAndCompile() {
+    Stream<DynamicTest> patchesWithoutAScenarioApplyAndCompile() {
         return Mutant.all().stream()
+                .filter(mutant -> Scenarios.of(mutant.name()).isEmpty())
                 .map(mutant ->
                         DynamicTest.dynamicTest(
                                 mutant.name(), () -> assertThat(mutant.simulator()).isNotNull()));

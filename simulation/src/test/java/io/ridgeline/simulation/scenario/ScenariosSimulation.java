@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
 /// Each scenario succeeds with the real engine, and breaks a promise if its rule is left out.
+@Tag("mutants")
 class ScenariosSimulation {
     @TestFactory
     Stream<DynamicTest> succeedWithAllRules() {
