@@ -470,14 +470,17 @@ public final class FrontCall {
             if (followed != null) {
                 followed.close();
             }
-            close.run();
             notifyAll();
         }
         restDeadline = null;
-        if (read != null) {
-            read.cancel(false);
+        try {
+            close.run();
+        } finally {
+            if (read != null) {
+                read.cancel(false);
+            }
+            onConnection(Objects.requireNonNull(handler)::onEnded);
         }
-        onConnection(Objects.requireNonNull(handler)::onEnded);
     }
 
     private final class Listener extends ServerCall.Listener<byte[]> {
