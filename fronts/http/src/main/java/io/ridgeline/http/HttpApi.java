@@ -18,7 +18,7 @@ import io.ridgeline.runtime.access.AccessControl;
 import io.ridgeline.runtime.access.Caller;
 import io.ridgeline.runtime.access.Credentials;
 import io.ridgeline.runtime.access.RequestOrigin;
-import io.ridgeline.runtime.call.ClientConnection;
+import io.ridgeline.runtime.call.HttpRequests;
 import io.ridgeline.runtime.config.RidgelineConfig;
 import io.ridgeline.runtime.context.RunningNode;
 import io.ridgeline.runtime.memory.MemoryUse;
@@ -150,7 +150,7 @@ public final class HttpApi {
         HttpServerRequest request = routing.request();
         Caller caller = new Caller(credentials, request.remoteAddress().hostAddress());
         try {
-            ClientConnection.requireMemory(routing);
+            HttpRequests.requireMemory(routing, 0);
             return new Exchange.Login(caller, stores.logIn(caller));
         } catch (RefusedException e) {
             if (e.refusal().code() != ErrorCode.UNAUTHENTICATED

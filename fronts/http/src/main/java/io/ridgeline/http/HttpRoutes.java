@@ -1,6 +1,7 @@
 package io.ridgeline.http;
 
 import io.quarkus.vertx.http.ManagementInterface;
+import io.ridgeline.runtime.call.HttpRequests;
 import io.ridgeline.runtime.node.Node;
 import io.vertx.ext.web.Router;
 import jakarta.annotation.Priority;
@@ -22,17 +23,17 @@ final class HttpRoutes {
         this.api = api;
     }
 
-    /// Runs before the other observers, so the router has only the routes of Quarkus. Paths are not
-    /// normalised, since that would change the names in them.
+    /// Runs before the other fronts' observers, so the router has none of their routes. Paths are
+    /// not normalised, since that would change the names in them.
     void register(@Observes @Priority(0) ManagementInterface management) {
         if (!node.configuration().values().http().enabled()) {
             return;
         }
         Router router = management.router();
-        // Quarkus puts handlers before all routes that would buffer any body on the heap before its
-        // login is checked, and let every origin in.
+        // Quarkus puts handlers before all routes that would let every origin in.
         router.getRoutes().stream()
                 .takeWhile(route -> route.getPath() == null)
+                .filter(route -> !HttpRequests.ROUTE.equals(route.getName()))
                 .toList()
                 .forEach(route -> route.useNormalizedPath(false).pathRegex(OTHER_PATHS));
         // This route precedes the login of the management port, and passes no request on.

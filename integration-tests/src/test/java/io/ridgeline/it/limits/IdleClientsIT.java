@@ -31,6 +31,7 @@ import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,6 +48,7 @@ class IdleClientsIT {
     private static Node node;
 
     private final List<RawHttp2Connection> connections = new ArrayList<>();
+    private ManagedChannel channel;
 
     @BeforeAll
     static void start() {
@@ -58,14 +60,21 @@ class IdleClientsIT {
         assertThat(node.terminate().exit()).isZero();
     }
 
+    @BeforeEach
+    void openChannel() {
+        channel = node.newChannel();
+    }
+
     @AfterEach
     void theMemoryIsReturned() throws IOException {
+        channel.shutdownNow();
         for (RawHttp2Connection connection : connections) {
             connection.close();
         }
+        assertThat(node.log()).doesNotContain("OutOfMemoryError");
         eventually().until(() -> node.metric("ridgeline_client_connections") < 10);
         eventually().until(node::holdsNoCall);
-        assertThat(node.log()).doesNotContain("OutOfMemoryError", "\tat ");
+        assertThat(node.log()).doesNotContain("\tat ");
     }
 
     private static ConditionFactory eventually() {
@@ -101,27 +110,23 @@ class IdleClientsIT {
         MethodDescriptor<?, ?> method =
                 EventStoreGrpc.getAppendStreamMethod().toBuilder().setFullMethodName(name).build();
         CompletableFuture<Status> refusal = new CompletableFuture<>();
-        ManagedChannel channel = node.newChannel();
-        try {
-            for (int open = 0; !refusal.isDone(); open += 500) {
-                assertThat(open).as("calls").isLessThan(20_000);
-                for (int i = 0; i < 500; i++) {
-                    open(channel, method, refusal);
-                }
-                // Its answer follows those to the calls before it.
-                open(channel, method.toBuilder().setFullMethodName("no/Method").build()).join();
+        for (int open = 0; !refusal.isDone(); open += 500) {
+            assertThat(open).as("calls").isLessThan(20_000);
+            for (int i = 0; i < 500; i++) {
+                open(channel, method, refusal);
             }
-
-            assertThat(refusal.join().getDescription()).contains("no memory", "RIDGELINE_HEAP");
-            if (name.endsWith("/Append")) {
-                // The calls that have taken the reserve for appends lose it after a second.
-                eventually().untilAsserted(() -> append("small"));
-            } else {
-                append("small");
-            }
-        } finally {
-            channel.shutdownNow();
+            // Its answer follows those to the calls before it.
+            open(channel, method.toBuilder().setFullMethodName("no/Method").build()).join();
         }
+
+        assertThat(refusal.join().getDescription()).contains("no memory", "RIDGELINE_HEAP");
+        if (name.endsWith("/Append")) {
+            // The calls that have taken the reserve for appends lose it after a second.
+            eventually().untilAsserted(() -> append("small"));
+        } else {
+            append("small");
+        }
+        assertThat(node.metric("ridgeline_client_connections")).isPositive();
     }
 
     private static void open(
@@ -159,7 +164,7 @@ class IdleClientsIT {
     void idleConnectionsMakeRoomForNewOnesButSubscribersStay() throws IOException {
         append("watched");
         Iterator<SubscribeFrame> frames =
-                node.events()
+                EventStoreGrpc.newBlockingStub(channel)
                         .withDeadlineAfter(5, TimeUnit.MINUTES)
                         .subscribe(
                                 SubscribeRequest.newBuilder()
@@ -228,12 +233,12 @@ class IdleClientsIT {
         eventually()
                 .untilAsserted(() -> {
                     append("small");
-                    ManagedChannel channel = node.newChannel();
+                    ManagedChannel other = node.newChannel();
                     try {
-                        EventStoreGrpc.newBlockingStub(channel)
+                        EventStoreGrpc.newBlockingStub(other)
                                 .getRouting(GetRoutingRequest.getDefaultInstance());
                     } finally {
-                        channel.shutdownNow();
+                        other.shutdownNow();
                     }
                     assertThat(node.metric("ridgeline_memory_used_bytes", SHARE))
                             .isPositive()

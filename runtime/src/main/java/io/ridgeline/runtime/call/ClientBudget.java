@@ -15,19 +15,20 @@ public final class ClientBudget {
     static final int CALL_BYTES = 4 << 10;
 
     private static final Logger LOG = Logger.getLogger(ClientBudget.class);
-    private static final int PARTS = 32;
+    private static final int PARTS = 64;
     private static final long IDLE_AFTER_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long SEARCH_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long WARNING_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    /// The users of memory, each with the 32nds of the share beyond which it is refused.
+    /// The users of memory, each with the 64ths of the share beyond which it is refused.
     public enum Kind {
-        SUBSCRIPTION("subscription or member", 28),
-        STREAMING_CALL("streaming call", 30),
-        READ("read", 31),
-        CALL("call", 31),
-        CONNECTION("connection", 31),
-        APPEND("append", 32);
+        UPLOAD("large request", 32),
+        SUBSCRIPTION("subscription or member", 56),
+        STREAMING_CALL("streaming call", 60),
+        READ("read", 62),
+        CALL("call", 62),
+        CONNECTION("connection", 63),
+        APPEND("append", 64);
 
         private final String noun;
         private final int parts;

@@ -8,31 +8,28 @@ import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.util.AttributeKey;
 import io.ridgeline.runtime.call.ClientBudget.Kind;
 import io.ridgeline.runtime.refusal.RefusedException;
-import io.vertx.core.http.HttpServerRequest;
-import io.vertx.core.net.impl.ConnectionBase;
-import io.vertx.ext.web.RoutingContext;
-import java.util.Map;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/// Counts a client's connection, and its HTTP requests, in the [ClientBudget]. The [RequestLimiter]
-/// counts gRPC calls. The sizes are estimates from heap histograms.
+/// The memory of a client's connection and of its [HttpRequests], as a part of the [ClientBudget].
+/// The [RequestLimiter] counts gRPC calls. The sizes are estimates from heap histograms.
 public final class ClientConnection extends ChannelInboundHandlerAdapter
         implements ClientBudget.Connection {
     private static final AttributeKey<ClientConnection> KEY =
             AttributeKey.valueOf(ClientConnection.class.getName());
-    private static final String REFUSAL = "ridgeline.refusal";
-    private static final int CONNECTION_BYTES = 8 << 10;
-    private static final int TLS_BYTES = 6 << 10;
+    private static final long CONNECTION_BYTES = 8 << 10;
+    private static final long TLS_BYTES = 6 << 10;
 
     /// The part of [#CONNECTION_BYTES] that an HTTP connection has for a request line and headers.
     private static final int HEAD_BYTES = 4 << 10;
 
+    /// The server refuses longer heads, so further bytes are of a body that it drops.
+    private static final int HEAD_BYTES_MAX = 96 << 10;
+
     private static final long CLOSED = -1;
-    private static final long CLOSE_SECONDS = 10;
 
     private final ClientBudget budget;
     private final Channel channel;
@@ -41,14 +38,11 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
     private final AtomicInteger requests = new AtomicInteger();
     private volatile long activeNanos = System.nanoTime();
 
-    /// The bytes that have arrived while no request was open: the next one's head, and the body if
-    /// Quarkus buffers it before our routes.
+    /// The bytes that have arrived while no request was open.
     private long pendingBytes;
 
-    /// The most pending bytes so far. The parser keeps a buffer for the longest line.
-    private long pendingBytesMax = HEAD_BYTES;
-
-    private @Nullable HttpServerRequest lastRequest;
+    /// The parser keeps a buffer for the longest line until the connection ends.
+    private long longestHeadBytes = HEAD_BYTES;
 
     private ClientConnection(ClientBudget budget, Channel channel, boolean isHttp, long bytes) {
         this.budget = budget;
@@ -70,112 +64,121 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
         budget.add(connection);
         channel.attr(KEY).set(connection);
         channel.pipeline().addFirst(connection);
-        Future<?> _ = channel.closeFuture().addListener(_ -> connection.release());
+        Future<?> _ = channel.closeFuture().addListener(_ -> connection.releaseAll());
         return true;
+    }
+
+    /// {@return null for a connection that was accepted before the counting began}
+    static @Nullable ClientConnection of(Channel channel) {
+        return channel.attr(KEY).get();
     }
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
         activeNanos = System.nanoTime();
-        if (isHttp && isBetweenRequests() && message instanceof ByteBuf bytes) {
+        if (isHttp && requests.get() == 0 && message instanceof ByteBuf bytes) {
             pendingBytes += bytes.readableBytes();
         }
         context.fireChannelRead(message);
     }
 
-    /// The body of a request may go on after its refusal, and is then dropped.
-    private boolean isBetweenRequests() {
-        return requests.get() == 0 && (lastRequest == null || lastRequest.isEnded());
-    }
-
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
-        hold(pendingBytes);
+        countHead(Math.min(pendingBytes, HEAD_BYTES_MAX));
         context.fireChannelReadComplete();
     }
 
-    /// Counts more memory until the connection ends, or ends it if there is none.
-    private void hold(long bytes) {
-        long more = bytes - pendingBytesMax;
-        if (more <= 0) {
-            return;
-        }
-        pendingBytesMax = bytes;
-        if (!budget.tryTake(Kind.CONNECTION, more)) {
-            evict();
-        } else if (takenBytes.getAndUpdate(taken -> taken == CLOSED ? CLOSED : taken + more)
-                == CLOSED) {
-            budget.release(more);
+    private void countHead(long bytes) {
+        if (bytes > longestHeadBytes) {
+            long more = bytes - longestHeadBytes;
+            longestHeadBytes = bytes;
+            try {
+                take(Kind.CALL, more);
+            } catch (RefusedException _) {
+                closeNow();
+            }
         }
     }
 
-    /// Counts an HTTP request until its response has ended. A request without memory goes on, so
-    /// that probes are answered; see [#requireMemory].
-    public static void count(RoutingContext routing) {
-        if (routing.request().connection() instanceof ConnectionBase base
-                && base.channel().attr(KEY).get() instanceof ClientConnection connection) {
-            connection.begin(routing);
-        }
-        routing.next();
-    }
-
-    private void begin(RoutingContext routing) {
-        HttpServerRequest request = routing.request();
-        lastRequest = request;
+    /// Notes that an HTTP request has begun. Called on the thread of the connection.
+    void onRequest(long headBytes) {
         requests.incrementAndGet();
-        long headBytes = request.uri().length();
-        for (Map.Entry<String, String> header : request.headers()) {
-            headBytes += header.getKey().length() + header.getValue().length();
-        }
         pendingBytes = 0;
-        hold(headBytes);
-        long bytes = ClientBudget.CALL_BYTES + headBytes;
-        Kind kind = request.method().name().equals("GET") ? Kind.CALL : Kind.APPEND;
-        boolean hasMemory = budget.tryTake(kind, bytes);
-        if (!hasMemory) {
-            routing.put(REFUSAL, new RefusedException(budget.refusal(kind, bytes)));
-        }
-        routing.addEndHandler(_ -> {
-            activeNanos = System.nanoTime();
-            requests.decrementAndGet();
-            budget.release(hasMemory ? bytes : 0);
-        });
+        countHead(headBytes);
     }
 
-    /// @throws RefusedException if there was no memory for a request
-    public static void requireMemory(RoutingContext routing) {
-        if (routing.get(REFUSAL) instanceof RefusedException refused) {
-            throw refused;
+    void onResponse() {
+        activeNanos = System.nanoTime();
+        requests.decrementAndGet();
+    }
+
+    /// Takes memory, which the end of the connection returns at the latest.
+    ///
+    /// @throws RefusedException if there is none
+    void take(Kind kind, long bytes) {
+        if (!budget.tryTake(kind, bytes)) {
+            throw new RefusedException(budget.refusal(kind, bytes));
+        } else if (!addUnlessClosed(bytes)) {
+            budget.release(bytes);
         }
     }
 
-    /// The number of streams may be out of date, which the graceful close makes up for.
-    @Override
-    public boolean isIdleSince(long nanos) {
-        return activeNanos - nanos < 0
-                && requests.get() == 0
-                && !(channel.pipeline().get(Http2ConnectionHandler.class)
-                                instanceof Http2ConnectionHandler http2
-                        && http2.connection().numActiveStreams() > 0);
+    void release(long bytes) {
+        if (addUnlessClosed(-bytes)) {
+            budget.release(bytes);
+        }
     }
 
-    /// HTTP/2 sends `GOAWAY` first, so that the client repeats a call that it has just begun. A
-    /// client that does not read could delay that forever.
-    @Override
-    public void evict() {
-        release();
-        Future<?> forced =
-                channel.eventLoop()
-                        .schedule(
-                                () -> channel.unsafe().close(channel.voidPromise()),
-                                CLOSE_SECONDS,
-                                TimeUnit.SECONDS);
-        Future<?> _ = channel.closeFuture().addListener(_ -> forced.cancel(false));
-        channel.eventLoop().execute(channel::close);
+    private boolean addUnlessClosed(long bytes) {
+        return takenBytes.getAndUpdate(taken -> taken == CLOSED ? CLOSED : taken + bytes) != CLOSED;
     }
 
-    private void release() {
+    private void releaseAll() {
         budget.remove(this);
         budget.release(Math.max(0, takenBytes.getAndSet(CLOSED)));
+    }
+
+    @Override
+    public boolean isIdleSince(long nanos) {
+        return activeNanos - nanos < 0 && !hasCalls();
+    }
+
+    /// May be out of date on other threads than that of the connection.
+    private boolean hasCalls() {
+        Http2ConnectionHandler http2 = channel.pipeline().get(Http2ConnectionHandler.class);
+        return requests.get() > 0 || (http2 != null && http2.connection().numActiveStreams() > 0);
+    }
+
+    /// gRPC sends `GOAWAY` first, and still serves the calls that are under way.
+    @Override
+    public void evict() {
+        releaseAll();
+        channel.eventLoop()
+                .execute(() -> {
+                    if (isHttp && !hasCalls()) {
+                        closeNow();
+                    } else {
+                        Future<?> _ = channel.close();
+                        closeOnceIdle();
+                    }
+                });
+    }
+
+    /// A graceful close waits for the client, which may never answer.
+    private void closeOnceIdle() {
+        Runnable check =
+                () -> {
+                    if (channel.isOpen() && hasCalls()) {
+                        closeOnceIdle();
+                    } else {
+                        closeNow();
+                    }
+                };
+        Future<?> _ = channel.eventLoop().schedule(check, 1, TimeUnit.SECONDS);
+    }
+
+    /// Bypasses the handlers, which would delay it.
+    private void closeNow() {
+        channel.unsafe().close(channel.voidPromise());
     }
 }

@@ -34,20 +34,20 @@ class ClientBudgetTest {
 
     private int fill(Kind kind) {
         int taken = 0;
-        while (budget.tryTake(kind, 100)) {
-            taken += 100;
+        while (budget.tryTake(kind, 50)) {
+            taken += 50;
         }
         return taken;
     }
 
     @Test
-    void subscriptionsLeaveRoomForOtherCallsAndThoseForAppends() {
+    void subscriptionsLeaveRoomForOtherCallsAndThoseForConnectionsAndAppends() {
         assertThat(fill(Kind.SUBSCRIPTION)).isEqualTo(2_800);
         assertThat(fill(Kind.STREAMING_CALL)).isEqualTo(200);
         assertThat(fill(Kind.READ)).isEqualTo(100);
-        assertThat(fill(Kind.CONNECTION)).isZero();
         assertThat(budget.isUsingReserve()).isFalse();
-        assertThat(fill(Kind.APPEND)).isEqualTo(100);
+        assertThat(fill(Kind.CONNECTION)).isEqualTo(50);
+        assertThat(fill(Kind.APPEND)).isEqualTo(50);
         assertThat(budget.isUsingReserve()).isTrue();
     }
 

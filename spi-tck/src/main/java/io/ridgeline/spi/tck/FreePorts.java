@@ -14,12 +14,12 @@ import java.util.stream.IntStream;
 /// All ports are below 32,768. Linux uses higher ones for outgoing connections, which could take
 /// the port before the server listens, or while it restarts.
 public final class FreePorts {
-    private static final int COUNT = 5_800;
+    private static final int COUNT = 4_400;
 
-    /// Up to three JVMs that run tests at the same time, and number themselves in this property,
+    /// Up to four JVMs that run tests at the same time, and number themselves in this property,
     /// share no ports.
     private static final int FIRST =
-            15_000 + COUNT * Math.floorMod(Integer.getInteger("ridgeline.fork", 0), 3);
+            15_000 + COUNT * Math.floorMod(Integer.getInteger("ridgeline.fork", 0), 4);
 
     private static final AtomicInteger NEXT =
             new AtomicInteger(ThreadLocalRandom.current().nextInt(COUNT));

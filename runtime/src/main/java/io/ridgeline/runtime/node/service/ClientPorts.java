@@ -9,8 +9,10 @@ import io.netty.util.concurrent.EventExecutor;
 import io.quarkus.vertx.http.ManagementInterface;
 import io.ridgeline.runtime.call.ClientBudget;
 import io.ridgeline.runtime.call.ClientConnection;
+import io.ridgeline.runtime.call.HttpRequests;
 import io.vertx.core.Vertx;
 import io.vertx.core.impl.VertxInternal;
+import io.vertx.ext.web.Router;
 import jakarta.annotation.Priority;
 import jakarta.enterprise.event.Observes;
 import jakarta.inject.Singleton;
@@ -32,10 +34,18 @@ public final class ClientPorts {
         isEncrypted = tls.context().isPresent();
     }
 
-    /// Runs before the other observers, so this route precedes all of ours. It has a path, since
-    /// the HTTP API bypasses the routes without one.
+    /// Runs before the other observers, so this route precedes all of ours. It matches any path,
+    /// even a malformed one.
     static void countRequests(@Observes @Priority(-1) ManagementInterface management) {
-        management.router().route("/*").order(Integer.MIN_VALUE).handler(ClientConnection::count);
+        Router router = management.router();
+        // Quarkus's first route would buffer 10 MB for each request, uncounted and before its
+        // login.
+        router.getRoutes().getFirst().disable();
+        router.routeWithRegex("(?s).*")
+                .useNormalizedPath(false)
+                .setName(HttpRequests.ROUTE)
+                .order(Integer.MIN_VALUE)
+                .handler(HttpRequests::count);
     }
 
     /// Begins to count new connections. Call it once both ports are bound. Neither server shows a

@@ -1,0 +1,67 @@
+package io.ridgeline.runtime.call;
+
+import io.ridgeline.runtime.call.ClientBudget.Kind;
+import io.ridgeline.runtime.refusal.RefusedException;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.net.impl.ConnectionBase;
+import io.vertx.ext.web.RoutingContext;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Counts the requests to the management port in the [ClientBudget], until their responses end.
+public final class HttpRequests {
+    /// The name of the route that calls [#count].
+    public static final String ROUTE = "ridgeline-memory";
+
+    private static final String REFUSAL = "ridgeline.refusal";
+    private static final int SMALL_BODY_BYTES = 64 << 10;
+
+    private HttpRequests() {}
+
+    /// Counts a request, and passes it on even without memory, so that probes are answered.
+    public static void count(RoutingContext routing) {
+        HttpServerRequest request = routing.request();
+        ClientConnection connection = connectionOf(request);
+        if (connection != null) {
+            long headBytes = request.uri().length();
+            for (Map.Entry<String, String> header : request.headers()) {
+                headBytes += header.getKey().length() + header.getValue().length();
+            }
+            connection.onRequest(headBytes);
+            routing.addEndHandler(_ -> connection.onResponse());
+            try {
+                take(
+                        routing,
+                        request.method().equals(HttpMethod.POST) ? Kind.APPEND : Kind.CALL,
+                        ClientBudget.CALL_BYTES + headBytes);
+            } catch (RefusedException e) {
+                routing.put(REFUSAL, e);
+            }
+        }
+        routing.next();
+    }
+
+    /// Checks that a request has got its memory, and takes more for a body on the heap.
+    ///
+    /// @throws RefusedException if there is none
+    public static void requireMemory(RoutingContext routing, long bodyBytes) {
+        if (routing.get(REFUSAL) instanceof RefusedException refused) {
+            throw refused;
+        } else if (bodyBytes > 0) {
+            take(routing, bodyBytes > SMALL_BODY_BYTES ? Kind.UPLOAD : Kind.CALL, bodyBytes);
+        }
+    }
+
+    private static void take(RoutingContext routing, Kind kind, long bytes) {
+        ClientConnection connection = connectionOf(routing.request());
+        if (connection != null) {
+            connection.take(kind, bytes);
+            routing.addEndHandler(_ -> connection.release(bytes));
+        }
+    }
+
+    private static @Nullable ClientConnection connectionOf(HttpServerRequest request) {
+        return ClientConnection.of(((ConnectionBase) request.connection()).channel());
+    }
+}
