@@ -31,7 +31,7 @@ public record StorageOptions(
                             "heads",
                             "50000",
                             "Number of streams per bucket whose last version is cached; 1 to"
-                                    + " 10000000."),
+                                    + " 10000000. A stream counts once more for each 128 characters of its name and key."),
                     new ConfigKey(
                             "index-events",
                             "100000",

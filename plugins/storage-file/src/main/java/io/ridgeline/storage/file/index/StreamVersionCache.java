@@ -33,7 +33,12 @@ final class StreamVersionCache {
         }
     }
 
+    /// A stream counts once more for so many characters of its name and key. Otherwise, a cache of
+    /// the longest names would take over 100 MB.
+    private static final int CHARACTERS_PER_STREAM = 128;
+
     private final int recentMax;
+    private int recentCount;
     private Map<Key, Head> recent = new HashMap<>();
     private Map<Key, Head> older = new HashMap<>();
 
@@ -71,14 +76,23 @@ final class StreamVersionCache {
 
     private void addRecent(Head head) {
         recent.put(head.key, head);
-        if (recent.size() >= recentMax) {
+        recentCount += countOf(head.key);
+        if (recentCount >= recentMax) {
+            recentCount = 0;
             older = recent;
             recent = new HashMap<>();
         }
     }
 
+    private static int countOf(Key key) {
+        return 1
+                + (key.stream.stream().length() + key.stream.partitionKey().length())
+                        / CHARACTERS_PER_STREAM;
+    }
+
     void removeAll(int logId) {
         recent.keySet().removeIf(key -> key.logId == logId);
+        recentCount = recent.keySet().stream().mapToInt(StreamVersionCache::countOf).sum();
         older.keySet().removeIf(key -> key.logId == logId);
     }
 }

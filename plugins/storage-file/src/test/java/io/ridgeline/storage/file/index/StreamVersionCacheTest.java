@@ -32,6 +32,17 @@ class StreamVersionCacheTest {
     }
 
     @Test
+    void keepsFewerStreamsWithLongNames() {
+        String key = "k".repeat(512);
+        for (int i = 0; i < STREAMS_MAX / 4; i++) {
+            cache.put(LOG, new StreamKey(key, "s" + i), i);
+        }
+
+        assertThat(cache.get(LOG, new StreamKey(key, "s0"))).isEqualTo(PartitionIndex.NOT_CACHED);
+        assertThat(cache.get(LOG, new StreamKey(key, "s24"))).isEqualTo(24);
+    }
+
+    @Test
     void returnsTheNewestVersionOfAStream() {
         for (int version = 0; version < 3; version++) {
             cache.put(LOG, stream(0), version);
