@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
 
 /// A schema in the registry, which is parsed when it is first needed. Thread-safe.
 final class RegisteredSchema {
+    /// The heap for each byte of a definition, at least, and for formats that give no estimate.
+    private static final int HEAP_PER_BYTE = 10;
+
     private final Schema stored;
 
     /// A parsed schema is many times larger than its definition, and old ones are rarely needed.
@@ -40,7 +43,17 @@ final class RegisteredSchema {
                                         stored.getFormat()));
             }
             parsed = new SoftReference<>(schema);
+            formats.parsed()
+                    .add(
+                            this,
+                            Math.max(
+                                    schema.heapBytes(),
+                                    (long) HEAP_PER_BYTE * stored.getDefinition().size()));
         }
         return schema;
+    }
+
+    void dropParsed() {
+        parsed.clear();
     }
 }

@@ -33,7 +33,10 @@ import java.util.stream.Collectors;
 ///
 /// A change is decided on the newest state, and appended with that state's version. If another
 /// change came first, it is decided again.
-public record SchemaCommands(RegistryCache cache, RegistryStream stream, SchemaFormats formats) {
+///
+/// @param heapBytesMax the heap that a new schema may take once it is parsed
+public record SchemaCommands(
+        RegistryCache cache, RegistryStream stream, SchemaFormats formats, long heapBytesMax) {
     /// Every node keeps the whole registry in memory.
     private static final long REGISTRY_BYTES_MAX = 8 << 20;
 
@@ -108,7 +111,7 @@ public record SchemaCommands(RegistryCache cache, RegistryStream stream, SchemaF
 
     private ParsedSchema parse(Schema schema) {
         try {
-            return formats.parse(schema);
+            return formats.parseNew(schema, heapBytesMax);
         } catch (InvalidSchemaException e) {
             throw RefusedException.invalid(
                     "definition",

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.jboss.logging.Logger;
 
@@ -21,9 +22,16 @@ final class SchemaFormats {
     private static final int MESSAGE_LENGTH_MAX = 300;
 
     private final SortedMap<String, SchemaFormat> byId;
+    private final ParsedSchemas parsed;
 
-    SchemaFormats(Map<String, SchemaFormat> byId) {
+    /// @param parsedBytesMax the heap for the registered schemas that stay parsed
+    SchemaFormats(Map<String, SchemaFormat> byId, long parsedBytesMax) {
         this.byId = new TreeMap<>(byId);
+        parsed = new ParsedSchemas(parsedBytesMax);
+    }
+
+    ParsedSchemas parsed() {
+        return parsed;
     }
 
     Set<String> ids() {
@@ -36,13 +44,26 @@ final class SchemaFormats {
 
     /// @throws InvalidSchemaException also if the plugin is missing or fails
     ParsedSchema parse(Schema schema) {
+        return parse(
+                schema, (format, definition) -> format.parse(definition, schema.getMessageName()));
+    }
+
+    /// Does the same for a schema that is not registered yet, within a limit of memory.
+    ParsedSchema parseNew(Schema schema, long heapBytesMax) {
+        return parse(
+                schema,
+                (format, definition) ->
+                        format.parseNew(definition, schema.getMessageName(), heapBytesMax));
+    }
+
+    private ParsedSchema parse(
+            Schema schema, BiFunction<SchemaFormat, ByteBuffer, ParsedSchema> parser) {
         SchemaFormat format = byId.get(schema.getFormat());
         if (format == null) {
             throw new InvalidSchemaException("the plugin is missing");
         }
         try {
-            return format.parse(
-                    schema.getDefinition().asReadOnlyByteBuffer(), schema.getMessageName());
+            return parser.apply(format, schema.getDefinition().asReadOnlyByteBuffer());
         } catch (InvalidSchemaException e) {
             throw new InvalidSchemaException(shortened(String.valueOf(e.getMessage())), e);
         } catch (RuntimeException | LinkageError | StackOverflowError e) {

@@ -32,24 +32,32 @@ public final class SchemaRegistry {
     /// The schemas of a type apply to its events in all streams.
     private static final String CHANGE = "change schemas";
 
+    private static final int CHANGES_MAX = 4;
+
+    /// The number of the largest schemas that stay parsed.
+    private static final int LARGEST_PARSED_MAX = 2;
+
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(3);
 
-    private final BlockingCalls changes = new BlockingCalls("changes of schemas", 4);
+    private final BlockingCalls changes = new BlockingCalls("changes of schemas", CHANGES_MAX);
     private final BlockingCalls listings = new BlockingCalls("listings of schemas", 32);
     private final SchemaValidator.Mode mode;
     private final NodeContext context;
     private final RegistryStream stream;
     private final RegistryCache cache;
     private final SchemaValidator validator;
+    private final long schemaHeapBytesMax;
 
     private volatile boolean isDamaged;
-    private volatile SchemaFormats formats = new SchemaFormats(Map.of());
+    private volatile SchemaFormats formats = new SchemaFormats(Map.of(), 0);
 
     /// @param validation `off`, `warn` or `enforce`
-    /// @param memory the memory for appends that wait for their check
+    /// @param memory the memory for appends that wait for their check. The schemas that are being
+    ///   registered may together be as large
     public SchemaRegistry(
             NodeContext context, ReadService reads, String validation, MemoryShare memory) {
         this.context = context;
+        schemaHeapBytesMax = memory.limitBytes() / CHANGES_MAX;
         stream = new RegistryStream(context, reads);
         cache = new RegistryCache(stream::read, context.threads());
         mode = SchemaValidator.Mode.valueOf(validation.toUpperCase(Locale.ROOT));
@@ -68,7 +76,7 @@ public final class SchemaRegistry {
                                 .create(SchemaFormatProvider::create));
             }
         }
-        formats = new SchemaFormats(created);
+        formats = new SchemaFormats(created, LARGEST_PARSED_MAX * schemaHeapBytesMax);
     }
 
     /// {@return an installed format}
@@ -139,6 +147,6 @@ public final class SchemaRegistry {
         if (!context.hasPartitions()) {
             throw new RefusedException(Refusal.starting());
         }
-        return new SchemaCommands(cache, stream, formats);
+        return new SchemaCommands(cache, stream, formats, schemaHeapBytesMax);
     }
 }

@@ -102,7 +102,7 @@ class SchemaValidatorTest {
         return new SchemaValidator(
                 mode,
                 cache,
-                () -> new SchemaFormats(Map.of("equality", EQUALITY)),
+                () -> new SchemaFormats(Map.of("equality", EQUALITY), 1 << 20),
                 memory,
                 threads);
     }

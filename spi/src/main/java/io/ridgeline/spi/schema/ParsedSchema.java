@@ -38,6 +38,14 @@ public interface ParsedSchema {
         return false;
     }
 
+    /// Estimates the heap that this schema holds. The server keeps only a limited sum of schemas
+    /// parsed, and counts at least ten times the size of each definition.
+    ///
+    /// @return bytes; 0 by default
+    default long heapBytes() {
+        return 0;
+    }
+
     /// Decodes the data of an event for people, such as the users of the console. The form of the
     /// JSON is up to the format, and may change between releases.
     ///

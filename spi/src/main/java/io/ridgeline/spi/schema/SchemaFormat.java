@@ -20,4 +20,16 @@ public interface SchemaFormat {
     /// @throws InvalidSchemaException if the definition is not a complete and valid schema, or has
     ///   no such message
     ParsedSchema parse(ByteBuffer definition, String messageName);
+
+    /// Parses a schema that is not registered yet. A format whose schemas can take far more memory
+    /// than their definitions overrides this, and refuses before it allocates that memory. By
+    /// default, it calls [#parse].
+    ///
+    /// @param definition as for [#parse]
+    /// @param messageName as for [#parse]
+    /// @param heapBytesMax the heap that the parsed schema may take, which depends on the node
+    /// @throws InvalidSchemaException as for [#parse], and if the schema needs more heap
+    default ParsedSchema parseNew(ByteBuffer definition, String messageName, long heapBytesMax) {
+        return parse(definition, messageName);
+    }
 }

@@ -65,14 +65,21 @@ final class JsonSchema implements ParsedSchema {
     private final JsonNode document;
     private final SpecificationVersion draft;
     private final Schema validator;
+    private final long heapBytes;
 
-    private JsonSchema(JsonNode document, SpecificationVersion draft, Schema validator) {
+    private JsonSchema(
+            JsonNode document, SpecificationVersion draft, Schema validator, long heapBytes) {
         this.document = document;
         this.draft = draft;
         this.validator = validator;
+        this.heapBytes = heapBytes;
     }
 
     static JsonSchema parse(ByteBuffer definition, String messageName) {
+        return parse(definition, messageName, new HeapEstimate(Long.MAX_VALUE));
+    }
+
+    static JsonSchema parse(ByteBuffer definition, String messageName, HeapEstimate heap) {
         if (!messageName.isEmpty()) {
             throw new InvalidSchemaException(
                     "a JSON Schema has no messages; omit the message name");
@@ -80,18 +87,19 @@ final class JsonSchema implements ParsedSchema {
         int bytes = definition.remaining();
         try {
             JsonNode document = read(VALUES, definition.duplicate());
+            heap.add(new SchemaDocument(document));
             // A registered schema of draft 7 may have 1 and 1.0 in an enum, which must be unique
             // there.
             JsonNode asWritten = read(JSON.reader(), definition);
             SpecificationVersion draft = draftOf(document);
             Schema metaSchema =
-                    registry(dialect(draft), true)
+                    registry(dialect(draft), true, heap)
                             .getSchema(SchemaLocation.of(draft.getDialectId()));
             Optional<String> violation = LimitedEvaluation.run(metaSchema, asWritten, bytes);
             if (violation.isPresent()) {
                 throw new InvalidSchemaException(violation.get());
             }
-            return new JsonSchema(document, draft, validator(draft, document));
+            return new JsonSchema(document, draft, validator(draft, document, heap), heap.bytes());
         } catch (IOException e) {
             throw new InvalidSchemaException(describe(e), e);
         } catch (SchemaException | IllegalArgumentException e) {
@@ -103,21 +111,22 @@ final class JsonSchema implements ParsedSchema {
         }
     }
 
-    private static Schema validator(SpecificationVersion draft, JsonNode document) {
+    private static Schema validator(
+            SpecificationVersion draft, JsonNode document, HeapEstimate heap) {
         try {
-            return validator(dialect(draft).keyword(new RefKeyword()), document);
+            return validator(dialect(draft).keyword(new RefKeyword()), document, heap);
         } catch (InvalidSchemaRefException e) {
             // A registered schema may depend on the library's reading of its references.
             try {
-                return validator(dialect(draft), document);
+                return validator(dialect(draft), document, heap);
             } catch (InvalidSchemaRefException _) {
                 throw e;
             }
         }
     }
 
-    private static Schema validator(Dialect.Builder dialect, JsonNode document) {
-        Schema validator = registry(dialect, false).getSchema(document);
+    private static Schema validator(Dialect.Builder dialect, JsonNode document, HeapEstimate heap) {
+        Schema validator = registry(dialect, false, heap).getSchema(document);
         validator.initializeValidators();
         return validator;
     }
@@ -152,10 +161,11 @@ final class JsonSchema implements ParsedSchema {
     /// Each schema has its own registry, so that it cannot refer to the `$id` of another one.
     ///
     /// @param isForMetaSchema whether it may load the documents in the library's jar
-    private static SchemaRegistry registry(Dialect.Builder dialect, boolean isForMetaSchema) {
+    private static SchemaRegistry registry(
+            Dialect.Builder dialect, boolean isForMetaSchema, HeapEstimate heap) {
         SchemaRegistryConfig config =
                 SchemaRegistryConfig.builder()
-                        .regularExpressionFactory(new LinearPatterns())
+                        .regularExpressionFactory(new LinearPatterns(heap))
                         .formatAssertionsEnabled(false)
                         .failFast(true)
                         .locale(Locale.ROOT)
@@ -219,6 +229,11 @@ final class JsonSchema implements ParsedSchema {
                 ? JsonCompatibility.check(
                         new SchemaDocument(document), new SchemaDocument(other.document))
                 : List.of("$schema: cannot judge a change of the draft");
+    }
+
+    @Override
+    public long heapBytes() {
+        return heapBytes;
     }
 
     @Override

@@ -29,6 +29,6 @@ public final class JsonSchemaProvider implements SchemaFormatProvider {
 
     @Override
     public SchemaFormat create(ProviderContext context) {
-        return JsonSchema::parse;
+        return new JsonSchemaFormat();
     }
 }

@@ -23,7 +23,19 @@ final class LinearPatterns implements RegularExpressionFactory {
 
     private static final Pattern ESCAPE = Pattern.compile("(?s)\\\\u([0-9a-fA-F]{4})|\\\\.");
 
+    /// A class of Unicode characters, such as `\pL`, each of which gets a table of its own.
+    private static final Pattern UNICODE_CLASS = Pattern.compile("\\\\[pP]");
+
+    private static final int UNICODE_CLASS_BYTES = 6 << 10;
+    private static final int PATTERN_BYTES = 768;
+    private static final int ATOM_BYTES = 128;
+
     private final AtomicLong totalSize = new AtomicLong();
+    private final HeapEstimate heap;
+
+    LinearPatterns(HeapEstimate heap) {
+        this.heap = heap;
+    }
 
     @Override
     public RegularExpression getRegularExpression(String source) {
@@ -32,6 +44,10 @@ final class LinearPatterns implements RegularExpressionFactory {
             throw new InvalidSchemaException(
                     "the pattern " + source + " is too large; use maxLength instead of counts");
         }
+        heap.add(
+                PATTERN_BYTES
+                        + size * ATOM_BYTES
+                        + (UNICODE_CLASS.split(source, -1).length - 1L) * UNICODE_CLASS_BYTES);
         try {
             Pattern pattern = Pattern.compile(withRe2Escapes(source));
             return text -> pattern.matcher(text).find();

@@ -41,10 +41,15 @@ record SchemaDocument(JsonNode root) {
 
     /// {@return whether all references are JSON pointers into this document}
     boolean hasOnlyPointers() {
-        return texts(root, "$ref").allMatch(pointer -> !target(pointer).isMissingNode())
+        return references().allMatch(pointer -> !target(pointer).isMissingNode())
                 && root.valueStream().allMatch(part -> texts(part, "$id").findAny().isEmpty())
                 && texts(root, "$dynamicRef").findAny().isEmpty()
                 && texts(root, "$recursiveRef").findAny().isEmpty();
+    }
+
+    /// {@return the values of `$ref`, at any depth}
+    Stream<String> references() {
+        return texts(root, "$ref");
     }
 
     /// {@return the text values of a keyword, at any depth}

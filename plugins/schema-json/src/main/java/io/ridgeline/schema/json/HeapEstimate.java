@@ -1,0 +1,43 @@
+package io.ridgeline.schema.json;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.ridgeline.spi.schema.InvalidSchemaException;
+import java.util.concurrent.atomic.AtomicLong;
+
+/// Adds up the heap for the parts of one schema before they are compiled. Thread-safe.
+final class HeapEstimate {
+    private static final int OBJECT_BYTES = 400;
+    private static final int VALUE_BYTES = 48;
+
+    private final long bytesMax;
+    private final AtomicLong bytes = new AtomicLong();
+
+    HeapEstimate(long bytesMax) {
+        this.bytesMax = bytesMax;
+    }
+
+    long bytes() {
+        return bytes.get();
+    }
+
+    /// @throws InvalidSchemaException if the sum exceeds the limit
+    void add(long more) {
+        if (bytes.addAndGet(more) > bytesMax) {
+            throw new InvalidSchemaException(
+                    "it needs more than %d KiB of memory once compiled, which is the limit; use fewer subschemas, patterns and Unicode classes, or raise RIDGELINE_HEAP on all nodes"
+                            .formatted(bytesMax >> 10));
+        }
+    }
+
+    /// Adds a document without its patterns. The library compiles the target of each reference
+    /// again.
+    void add(SchemaDocument document) {
+        addTree(document.root());
+        document.references().distinct().map(document::target).forEach(this::addTree);
+    }
+
+    private void addTree(JsonNode node) {
+        add(node.isObject() ? OBJECT_BYTES : VALUE_BYTES);
+        node.forEach(this::addTree);
+    }
+}
