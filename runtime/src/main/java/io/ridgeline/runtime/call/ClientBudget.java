@@ -37,6 +37,11 @@ public final class ClientBudget {
             this.noun = noun;
             this.parts = parts;
         }
+
+        /// {@return the use of the share beyond which it is refused}
+        public long bytesOf(MemoryShare share) {
+            return share.limitBytes() / PARTS * parts;
+        }
     }
 
     /// A connection that can give up its memory.
@@ -88,7 +93,7 @@ public final class ClientBudget {
     }
 
     private long limitBytes(Kind kind) {
-        return share.limitBytes() / PARTS * kind.parts;
+        return kind.bytesOf(share);
     }
 
     /// {@return the number of connections on both ports}

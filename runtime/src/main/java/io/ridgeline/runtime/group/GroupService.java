@@ -30,6 +30,7 @@ import io.ridgeline.engine.group.leader.Group;
 import io.ridgeline.engine.group.leader.GroupLeader;
 import io.ridgeline.runtime.access.CallAccess;
 import io.ridgeline.runtime.call.CallMemory;
+import io.ridgeline.runtime.call.ClientBudget;
 import io.ridgeline.runtime.call.UnaryResponses;
 import io.ridgeline.runtime.context.NodeContext;
 import io.ridgeline.runtime.group.feed.GroupOrigin;
@@ -45,7 +46,9 @@ import io.ridgeline.runtime.group.member.MemberCall;
 import io.ridgeline.runtime.group.member.MemberClient;
 import io.ridgeline.runtime.group.member.MemberDependencies;
 import io.ridgeline.runtime.group.member.Members;
+import io.ridgeline.runtime.memory.MemoryBudget;
 import io.ridgeline.runtime.memory.MemoryShare;
+import io.ridgeline.runtime.memory.MemoryUse;
 import io.ridgeline.runtime.read.ReadService;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
@@ -89,18 +92,25 @@ public final class GroupService {
     private final LeaderLink leader;
     private final MemberDependencies forMembers;
     private final Executor lookups;
+    private final MemoryShare callMemory;
     private final Semaphore requests = new Semaphore(REQUESTS_MAX);
 
-    /// @param memory for the events of all members
     /// @param history the time for which old checkpoints are kept
     public GroupService(
-            NodeContext context, ReadService reads, MemoryShare memory, Duration history) {
+            NodeContext context, ReadService reads, MemoryBudget memory, Duration history) {
 
         this.context = context;
         this.reads = reads;
         watcher = new NewEventWatcher(context, reads);
         places = new GroupPlaces(context, reads);
-        leader = new LeaderLink(context, reads, watcher, history, members::onDirective);
+        leader =
+                new LeaderLink(
+                        context,
+                        reads,
+                        watcher,
+                        memory.share(MemoryUse.GROUP_DEFINITIONS),
+                        history,
+                        members::onDirective);
         lookups = context.threads().pool("group-request", 4);
         forMembers =
                 new MemberDependencies(
@@ -110,7 +120,8 @@ public final class GroupService {
                         places,
                         leader,
                         context.threads().timer("group-members"),
-                        memory);
+                        memory.share(MemoryUse.GROUPS));
+        callMemory = memory.share(MemoryUse.SUBSCRIPTIONS);
     }
 
     /// Adds a partition of clients, before its loop serves it.
@@ -430,7 +441,7 @@ public final class GroupService {
         CompletableFuture<LeaderRequest.Answer> result = new CompletableFuture<>();
         CompletableFuture<?> _ =
                 request.apply(result::isDone)
-                        .thenCompose(prepared -> leader.ask(prepared, timeout, result::isDone))
+                        .thenCompose(prepared -> askLeader(prepared, timeout, result::isDone))
                         .whenComplete((answer, failure) -> {
                             if (failure == null) {
                                 result.complete(answer);
@@ -444,6 +455,23 @@ public final class GroupService {
                             }
                         });
         return result;
+    }
+
+    /// Counts the streams of an awaited write until the leader has let go of them, which may be
+    /// after the caller has left.
+    private CompletableFuture<LeaderRequest.Answer> askLeader(
+            LeaderRequest request, Duration timeout, BooleanSupplier isAbandoned) {
+        long bytes = request.write().heapBytes();
+        if (bytes > 0
+                && !callMemory.tryTake(bytes, ClientBudget.Kind.SUBSCRIPTION.bytesOf(callMemory))) {
+            throw RefusedException.of(
+                    ErrorCode.OVERLOADED,
+                    "this node has no memory for another call that awaits a group, which needs %,d KiB for the %,d streams of its write; the write is stored, so do not repeat it; use another node, or raise RIDGELINE_HEAP"
+                            .formatted(
+                                    Math.ceilDiv(bytes, 1_024), request.write().streams().size()));
+        }
+        return leader.ask(request, timeout, isAbandoned)
+                .whenComplete((_, _) -> callMemory.release(bytes));
     }
 
     private <T> CompletableFuture<T> lookUp(Supplier<T> work) {

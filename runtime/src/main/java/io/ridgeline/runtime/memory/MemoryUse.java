@@ -14,6 +14,14 @@ public enum MemoryUse {
     /// Events that were read for the members of consumer groups, and are not handled yet. More
     /// would only read further ahead, and leave a large heap too little room.
     GROUPS(Kind.HEAP, 2, 32L << 20),
+    /// The definitions and compiled filters of all consumer groups, on the node that leads them. It
+    /// grows slowly, since the other shares leave a large heap little room.
+    GROUP_DEFINITIONS(Kind.HEAP, 1) {
+        @Override
+        long bytesOf(long whole) {
+            return (5L << 20) + super.bytesOf(whole) / 6;
+        }
+    },
     /// The connections and calls of clients, and the filters and merges of reads, subscriptions and
     /// members, whether or not they are idle.
     SUBSCRIPTIONS(Kind.HEAP, 10, 1L << 30),

@@ -85,9 +85,7 @@ public record Features(
         ShardCommands commands = new ShardCommands(context, COMMAND_TIMEOUT);
         BlockingCalls monitoringQueries = new BlockingCalls("monitoring queries", 64);
         Subscriptions subscriptions = new Subscriptions(context, reads);
-        GroupService groups =
-                new GroupService(
-                        context, reads, memory.share(MemoryUse.GROUPS), config.groups().history());
+        GroupService groups = new GroupService(context, reads, memory, config.groups().history());
         return new Features(
                 context,
                 memory,

@@ -49,7 +49,25 @@ public final class GroupPlaces {
     /// @param ordinal that of its last event; −1 if there is none
     /// @param streams its streams; empty for all
     /// @param firstOrdinal that of its first event; −1 for all events
-    public record Write(long ordinal, List<StreamKey> streams, long firstOrdinal) {}
+    public record Write(long ordinal, List<StreamKey> streams, long firstOrdinal) {
+        /// The objects for one stream, without the characters of its names.
+        private static final int STREAM_BYTES = 128;
+
+        /// The caller's node holds the streams as objects and encoded, and the leader as objects.
+        private static final int COPIES = 3;
+
+        /// {@return an estimate of the heap that its streams take while a caller waits}
+        public long heapBytes() {
+            return COPIES
+                    * streams.stream()
+                            .mapToLong(each ->
+                                    STREAM_BYTES
+                                            + 2L
+                                                    * (each.stream().length()
+                                                            + each.partitionKey().length()))
+                            .sum();
+        }
+    }
 
     public GroupPlaces(NodeContext context, ReadService reads) {
         this.context = context;
@@ -119,13 +137,14 @@ public final class GroupPlaces {
                         : places.stream().flatMap(place -> place.parts().stream()).toList();
         return new Write(
                 places.stream().mapToLong(Place::ordinal).max().orElse(-1),
-                parts.stream().flatMap(part -> part.transaction().streams().stream()).toList(),
+                parts.stream().flatMap(part -> part.streams().stream()).toList(),
                 parts.stream().mapToLong(Part::firstOrdinal).min().orElse(-1));
     }
 
-    private record Part(PartitionId partition, Transaction transaction) {
-        long firstOrdinal() {
-            return Ordinals.of(partition, transaction, 0);
+    /// Does not keep the transaction, since a position can name the largest one of each partition.
+    private record Part(List<StreamKey> streams, long firstOrdinal) {
+        Part(PartitionId partition, Transaction transaction) {
+            this(transaction.streams(), Ordinals.of(partition, transaction, 0));
         }
     }
 

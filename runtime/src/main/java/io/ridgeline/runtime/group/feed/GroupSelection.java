@@ -34,6 +34,12 @@ public final class GroupSelection {
 
     private static final int DEFINITION_BYTES_MAX = 16 << 10;
 
+    /// The objects for one label, here and in the status of the group.
+    private static final int LABEL_BYTES = 256;
+
+    /// A definition is held encoded, parsed, and in the status of its group.
+    private static final int COPIES = 3;
+
     /// A search for more streams than this would be slower than one for the whole group.
     private static final int NARROWING_STREAMS_MAX = 64;
 
@@ -184,7 +190,11 @@ public final class GroupSelection {
 
     /// {@return an estimate of the heap that it holds}
     public long heapBytes() {
-        return filter.heapBytes();
+        int besideFilter =
+                definition.getSerializedSize() - definition.getFilter().getSerializedSize();
+        return filter.heapBytes()
+                + (long) definition.getLabelsCount() * LABEL_BYTES
+                + (long) COPIES * besideFilter;
     }
 
     private boolean wantsNotices() {

@@ -38,12 +38,18 @@ final class GroupCommands {
 
     private final GroupLeader leader;
     private final GroupStatuses statuses;
+    private final DefinitionMemory definitions;
     private final LeaderRequest request;
     private long groupId;
 
-    GroupCommands(GroupLeader leader, GroupStatuses statuses, LeaderRequest request) {
+    GroupCommands(
+            GroupLeader leader,
+            GroupStatuses statuses,
+            DefinitionMemory definitions,
+            LeaderRequest request) {
         this.leader = leader;
         this.statuses = statuses;
+        this.definitions = definitions;
         this.request = request;
     }
 
@@ -137,6 +143,7 @@ final class GroupCommands {
             throw GroupRefusals.unfinishedUpgrade(create.getGroup());
         }
         RetryPolicy retries = merged(defaults(wanted), create, wanted);
+        definitions.reserve(create.getGroup(), wanted);
         Group group =
                 leader.create(
                         create.getGroup(),
@@ -182,6 +189,7 @@ final class GroupCommands {
         boolean isChanged =
                 !updated.definition().equals(stored.definition()) || !after.equals(before);
         if (isChanged) {
+            definitions.reserve(group.name(), updated);
             group.setSettings(updated.settings(after));
         }
         return change(group, isChanged);
@@ -227,6 +235,7 @@ final class GroupCommands {
         GroupChange change = change(group, !delete.getDryRun());
         if (!delete.getDryRun()) {
             leader.delete(group);
+            definitions.release(group.name());
         }
         return change;
     }

@@ -5,6 +5,7 @@ import io.ridgeline.engine.group.ParkedStream;
 import io.ridgeline.engine.group.leader.Group;
 import io.ridgeline.engine.group.leader.GroupLeader;
 import io.ridgeline.runtime.group.feed.GroupSelection;
+import io.ridgeline.runtime.memory.MemoryShare;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import java.util.Map;
@@ -77,6 +78,18 @@ public final class GroupRefusals {
                 group,
                 "cannot create group %s: the cluster has %d groups, which is the limit; delete unused ones"
                         .formatted(group, GroupLeader.GROUPS_MAX));
+    }
+
+    static RefusedException definitionsTooLarge(String group, long bytes, MemoryShare share) {
+        return of(
+                ErrorCode.COMMAND_REFUSED,
+                group,
+                "the definition of group %s needs %d KiB of memory, but all groups together may use %d KiB and have taken %d KiB; simplify its filter, delete unused groups, or raise RIDGELINE_HEAP on all nodes"
+                        .formatted(
+                                group,
+                                bytes >> 10,
+                                share.limitBytes() >> 10,
+                                share.usedBytes() >> 10));
     }
 
     /// {@return the error for a further member}

@@ -36,6 +36,7 @@ final class LeaderTerm implements GroupLeader.Host {
     private final GroupAwaits awaits = new GroupAwaits();
     private final GroupLeader leader;
     private final ParkedErrors errors;
+    private final DefinitionMemory definitions;
     private final List<Unanswered> unanswered = new ArrayList<>();
 
     /// With whether a search might get further than the last one.
@@ -68,7 +69,9 @@ final class LeaderTerm implements GroupLeader.Host {
                                 }));
         statuses = new GroupStatuses(context, lags);
         leader = stream.load(this);
-        leader.groups().values().forEach(lags::of);
+        definitions = new DefinitionMemory(node.definitions());
+        leader.groups()
+                .forEach((name, group) -> definitions.addStored(name, lags.of(group).selection));
     }
 
     void onReport(NodeId from, Report report) {
@@ -77,7 +80,7 @@ final class LeaderTerm implements GroupLeader.Host {
 
     void onRequest(LeaderRequest request, Consumer<LeaderRequest.Answer> reply) {
         leader.requireConfirmation();
-        GroupCommands commands = new GroupCommands(leader, statuses, request);
+        GroupCommands commands = new GroupCommands(leader, statuses, definitions, request);
         try {
             if (request.kind() == LeaderRequest.Kind.AWAIT) {
                 Group group = commands.group(request.as(AwaitGroupRequest.parser()).getGroup());
@@ -151,6 +154,7 @@ final class LeaderTerm implements GroupLeader.Host {
         }
         awaits.close();
         lags.close();
+        definitions.close();
     }
 
     @Override
