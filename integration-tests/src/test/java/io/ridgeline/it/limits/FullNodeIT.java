@@ -323,8 +323,9 @@ class FullNodeIT {
                 "memory");
     }
 
+    /// Runs first, since each member reads the logs by itself, which takes long on a full node.
     @Test
-    @Order(10)
+    @Order(0)
     void membersAndTheirBatches() {
         inParallel(16, i -> node.events().append(Requests.append(event("busy-" + i, MIB))));
         create("crowded", ofPrefix(GroupMode.GROUP_MODE_SHARED, "busy-"));
