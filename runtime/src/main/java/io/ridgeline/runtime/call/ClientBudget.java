@@ -37,11 +37,6 @@ public final class ClientBudget {
             this.noun = noun;
             this.parts = parts;
         }
-
-        /// {@return the use of the share beyond which it is refused}
-        public long bytesOf(MemoryShare share) {
-            return share.limitBytes() / PARTS * parts;
-        }
     }
 
     /// A connection that can give up its memory.
@@ -65,7 +60,7 @@ public final class ClientBudget {
     /// Takes memory, if necessary from idle connections.
     ///
     /// @return whether there was enough
-    boolean tryTake(Kind kind, long bytes) {
+    public boolean tryTake(Kind kind, long bytes) {
         while (!share.tryTake(bytes, limitBytes(kind))) {
             if (!evictOne()) {
                 return false;
@@ -74,7 +69,8 @@ public final class ClientBudget {
         return true;
     }
 
-    void release(long bytes) {
+    /// Returns memory.
+    public void release(long bytes) {
         share.release(bytes);
     }
 
@@ -93,7 +89,7 @@ public final class ClientBudget {
     }
 
     private long limitBytes(Kind kind) {
-        return kind.bytesOf(share);
+        return share.limitBytes() / PARTS * kind.parts;
     }
 
     /// {@return the number of connections on both ports}

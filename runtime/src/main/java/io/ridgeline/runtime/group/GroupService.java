@@ -47,7 +47,6 @@ import io.ridgeline.runtime.group.member.MemberClient;
 import io.ridgeline.runtime.group.member.MemberDependencies;
 import io.ridgeline.runtime.group.member.Members;
 import io.ridgeline.runtime.memory.MemoryBudget;
-import io.ridgeline.runtime.memory.MemoryShare;
 import io.ridgeline.runtime.memory.MemoryUse;
 import io.ridgeline.runtime.read.ReadService;
 import io.ridgeline.runtime.refusal.Refusal;
@@ -92,12 +91,16 @@ public final class GroupService {
     private final LeaderLink leader;
     private final MemberDependencies forMembers;
     private final Executor lookups;
-    private final MemoryShare callMemory;
+    private final ClientBudget clients;
     private final Semaphore requests = new Semaphore(REQUESTS_MAX);
 
     /// @param history the time for which old checkpoints are kept
     public GroupService(
-            NodeContext context, ReadService reads, MemoryBudget memory, Duration history) {
+            NodeContext context,
+            ReadService reads,
+            MemoryBudget memory,
+            ClientBudget clients,
+            Duration history) {
 
         this.context = context;
         this.reads = reads;
@@ -121,7 +124,7 @@ public final class GroupService {
                         leader,
                         context.threads().timer("group-members"),
                         memory.share(MemoryUse.GROUPS));
-        callMemory = memory.share(MemoryUse.SUBSCRIPTIONS);
+        this.clients = clients;
     }
 
     /// Adds a partition of clients, before its loop serves it.
@@ -462,8 +465,7 @@ public final class GroupService {
     private CompletableFuture<LeaderRequest.Answer> askLeader(
             LeaderRequest request, Duration timeout, BooleanSupplier isAbandoned) {
         long bytes = request.write().heapBytes();
-        if (bytes > 0
-                && !callMemory.tryTake(bytes, ClientBudget.Kind.SUBSCRIPTION.bytesOf(callMemory))) {
+        if (bytes > 0 && !clients.tryTake(ClientBudget.Kind.SUBSCRIPTION, bytes)) {
             throw RefusedException.of(
                     ErrorCode.OVERLOADED,
                     "this node has no memory for another call that awaits a group, which needs %,d KiB for the %,d streams of its write; the write is stored, so do not repeat it; use another node, or raise RIDGELINE_HEAP"
@@ -471,7 +473,7 @@ public final class GroupService {
                                     Math.ceilDiv(bytes, 1_024), request.write().streams().size()));
         }
         return leader.ask(request, timeout, isAbandoned)
-                .whenComplete((_, _) -> callMemory.release(bytes));
+                .whenComplete((_, _) -> clients.release(bytes));
     }
 
     private <T> CompletableFuture<T> lookUp(Supplier<T> work) {

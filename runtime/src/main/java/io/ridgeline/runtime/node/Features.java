@@ -6,6 +6,7 @@ import io.ridgeline.runtime.access.users.UserReplica;
 import io.ridgeline.runtime.append.AppendService;
 import io.ridgeline.runtime.backup.BackupCalls;
 import io.ridgeline.runtime.call.BlockingCalls;
+import io.ridgeline.runtime.call.ClientBudget;
 import io.ridgeline.runtime.call.UnreadResponses;
 import io.ridgeline.runtime.command.OperatorCommands;
 import io.ridgeline.runtime.command.ShardCommands;
@@ -35,12 +36,14 @@ import java.util.function.Function;
 
 /// The features of a node, and what they share. This is the place to add one.
 ///
+/// @param clients the memory for connections and calls
 /// @param unreadResponses the responses that clients have not read yet
 /// @param remoteNodes the other nodes that requests were sent to
 /// @param monitoringQueries the limit for the calls that show the node or the layout
 public record Features(
         NodeContext context,
         MemoryBudget memory,
+        ClientBudget clients,
         UnreadResponses unreadResponses,
         RemoteNodes remoteNodes,
         BlockingCalls monitoringQueries,
@@ -65,6 +68,7 @@ public record Features(
             AccessControl access,
             MemoryBudget memory,
             Function<NodeId, Optional<ProtocolVersions>> versions) {
+        ClientBudget clients = new ClientBudget(memory.share(MemoryUse.SUBSCRIPTIONS));
         UnreadResponses unread = new UnreadResponses(memory.share(MemoryUse.RESPONSES));
         RemoteNodes remotes = new RemoteNodes(RemoteSettings.of(config.faultTolerance()));
         ReadSettings settings = ReadSettings.of(config, Runtime.getRuntime().availableProcessors());
@@ -85,10 +89,12 @@ public record Features(
         ShardCommands commands = new ShardCommands(context, COMMAND_TIMEOUT);
         BlockingCalls monitoringQueries = new BlockingCalls("monitoring queries", 64);
         Subscriptions subscriptions = new Subscriptions(context, reads);
-        GroupService groups = new GroupService(context, reads, memory, config.groups().history());
+        GroupService groups =
+                new GroupService(context, reads, memory, clients, config.groups().history());
         return new Features(
                 context,
                 memory,
+                clients,
                 unread,
                 remotes,
                 monitoringQueries,

@@ -76,13 +76,19 @@ public record Refusal(ErrorCode code, String message, SortedMap<String, String> 
     /// {@return the error for a request that exceeds a limit}
     ///
     /// @param field the path of the field in the request
-    /// @param limit the configuration key of the limit
+    /// @param limit the configuration key of the limit, or `fixed`
     /// @param unit the unit of both numbers, such as `bytes`
     public static Refusal tooLarge(
             String field, String limit, String unit, long found, long allowed) {
         return of(
                 ErrorCode.TOO_LARGE,
-                "%s: %d %s, the limit %s is %d".formatted(field, found, unit, limit, allowed),
+                "%s: %d %s, the limit%s is %d"
+                        .formatted(
+                                field,
+                                found,
+                                unit,
+                                limit.equals("fixed") ? "" : " " + limit,
+                                allowed),
                 Map.of(
                         "field",
                         field,

@@ -378,7 +378,7 @@ class ShortReadsCallTest {
 
         assertThat(call.closed)
                 .extracting(Status::getDescription)
-                .containsExactly("reads: 1001 count, the limit fixed is 1000");
+                .containsExactly("reads: 1001 count, the limit is 1000");
         assertThat(responses).isEmpty();
     }
 

@@ -4,7 +4,6 @@ import io.grpc.ServerBuilder;
 import io.ridgeline.runtime.access.AccessControl;
 import io.ridgeline.runtime.access.AccessInterceptor;
 import io.ridgeline.runtime.access.OpenCalls;
-import io.ridgeline.runtime.call.ClientBudget;
 import io.ridgeline.runtime.call.RequestLimiter;
 import io.ridgeline.runtime.call.UnknownMethodRegistry;
 import io.ridgeline.runtime.config.RidgelineConfig;
@@ -29,7 +28,7 @@ final class CallGuards {
     private final OpenCalls openCalls;
     private final AtomicBoolean hasTimers = new AtomicBoolean();
 
-    CallGuards(Node node, AccessControl access, OpenCalls openCalls, ClientBudget clients) {
+    CallGuards(Node node, AccessControl access, OpenCalls openCalls) {
         this.node = node;
         this.access = access;
         RidgelineConfig config = node.configuration().values();
@@ -39,7 +38,7 @@ final class CallGuards {
         limiter =
                 new RequestLimiter(
                         node.features().memory().share(MemoryUse.REQUESTS),
-                        clients,
+                        node.features().clients(),
                         messageBytesMax,
                         config.timings().requestTimeout());
         this.openCalls = openCalls;

@@ -10,6 +10,7 @@ import io.quarkus.vertx.http.ManagementInterface;
 import io.ridgeline.runtime.call.ClientBudget;
 import io.ridgeline.runtime.call.ClientConnection;
 import io.ridgeline.runtime.call.HttpRequests;
+import io.ridgeline.runtime.node.Node;
 import io.vertx.core.Vertx;
 import io.vertx.core.impl.VertxInternal;
 import io.vertx.ext.web.Router;
@@ -27,9 +28,9 @@ public final class ClientPorts {
     private final int grpcPort;
     private final boolean isEncrypted;
 
-    ClientPorts(Vertx vertx, ClientBudget budget, ClientTls tls) {
+    ClientPorts(Vertx vertx, Node node, ClientTls tls) {
         this.vertx = vertx;
-        this.budget = budget;
+        budget = node.features().clients();
         grpcPort = ConfigProvider.getConfig().getValue("quarkus.grpc.server.port", Integer.class);
         isEncrypted = tls.context().isPresent();
     }

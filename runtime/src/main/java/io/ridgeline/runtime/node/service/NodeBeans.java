@@ -9,12 +9,10 @@ import io.quarkus.runtime.StartupEvent;
 import io.ridgeline.runtime.access.AccessControl;
 import io.ridgeline.runtime.access.OpenCalls;
 import io.ridgeline.runtime.access.audit.AuditLog;
-import io.ridgeline.runtime.call.ClientBudget;
 import io.ridgeline.runtime.config.NodeConfiguration;
 import io.ridgeline.runtime.config.RidgelineConfig;
 import io.ridgeline.runtime.erasure.ErasureService;
 import io.ridgeline.runtime.memory.MemoryBudget;
-import io.ridgeline.runtime.memory.MemoryUse;
 import io.ridgeline.runtime.monitoring.Diagnostics;
 import io.ridgeline.runtime.monitoring.MonitoringCalls;
 import io.ridgeline.runtime.monitoring.NodeMetrics;
@@ -117,6 +115,7 @@ final class NodeBeans {
     Node node(NodeConfiguration configuration, NodeMetrics metrics, AccessControl access) {
         Node node = new Node(configuration, metrics, access, MemoryBudget.ofThisProcess());
         metrics.register(node.monitored());
+        metrics.register(node.features().clients());
         return node;
     }
 
@@ -124,15 +123,6 @@ final class NodeBeans {
     @Singleton
     OpenCalls openCalls(AccessControl access) {
         return new OpenCalls(access);
-    }
-
-    @Produces
-    @Singleton
-    ClientBudget clientBudget(Node node, NodeMetrics metrics) {
-        ClientBudget clients =
-                new ClientBudget(node.features().memory().share(MemoryUse.SUBSCRIPTIONS));
-        metrics.register(clients);
-        return clients;
     }
 
     @Produces
@@ -150,8 +140,7 @@ final class NodeBeans {
             ErasureService erasures,
             AuditLog audit,
             AccessControl access,
-            OpenCalls openCalls,
-            ClientBudget clients) {
+            OpenCalls openCalls) {
         Features features = node.features();
         return new Stores(
                 features.appends(),
@@ -164,7 +153,7 @@ final class NodeBeans {
                 access,
                 openCalls,
                 features.unreadResponses(),
-                clients);
+                features.clients());
     }
 
     @Produces
