@@ -23,6 +23,7 @@ import com.tngtech.archunit.lang.SimpleConditionEvent;
 import com.tngtech.archunit.library.Architectures.LayeredArchitecture;
 import io.quarkus.runtime.annotations.Recorder;
 import io.ridgeline.api.v1.EventStoreGrpc;
+import io.ridgeline.runtime.call.HttpRequests;
 import io.ridgeline.runtime.group.member.MemberCall;
 import io.ridgeline.runtime.group.member.MemberClient;
 import io.ridgeline.runtime.read.EventReceiver;
@@ -151,12 +152,15 @@ class ArchitectureTest {
     /// Everything else goes through the client, so that the nodes check roles and keep audit
     /// records.
     @ArchTest
-    static final ArchRule theConsoleUsesTheRuntimeOnlyForLoginsAndConfiguration =
+    static final ArchRule theConsoleUsesTheRuntimeOnlyForLoginsConfigurationAndMemory =
             classes()
                     .that()
                     .resideInAPackage("io.ridgeline.runtime..")
                     .and()
-                    .resideOutsideOfPackages("..access", "..config", "..context", "..node")
+                    .resideOutsideOfPackages(
+                            "..access", "..config", "..context", "..node", "..refusal")
+                    .and()
+                    .doNotBelongToAnyOf(HttpRequests.class)
                     .should()
                     .onlyHaveDependentClassesThat()
                     .resideOutsideOfPackage("io.ridgeline.console..");

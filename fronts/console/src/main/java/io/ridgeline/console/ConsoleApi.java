@@ -12,6 +12,7 @@ import io.ridgeline.runtime.access.RequestOrigin;
 import io.ridgeline.runtime.access.User;
 import io.ridgeline.runtime.config.RidgelineConfig;
 import io.ridgeline.runtime.node.Node;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
@@ -54,7 +55,7 @@ final class ConsoleApi {
     }
 
     /// @param name the last part of the path
-    void handle(RoutingContext context, String name) {
+    void handle(RoutingContext context, String name, Buffer body) {
         HttpServerRequest request = context.request();
         HttpServerResponse response =
                 context.response().putHeader(HttpHeaders.CONTENT_TYPE, "application/json");
@@ -67,7 +68,7 @@ final class ConsoleApi {
                                     request.sslSession())
                             : new Credentials("", null);
             User user = authenticate(credentials, request);
-            Parameters parameters = Parameters.parse(context.body().buffer());
+            Parameters parameters = Parameters.parse(body);
             Call call = new Call(credentials, context);
             Semaphore queries = user.has(Permission.OPERATE) ? operatorQueries : otherQueries;
             switch (name) {

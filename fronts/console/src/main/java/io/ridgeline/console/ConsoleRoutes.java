@@ -2,14 +2,11 @@ package io.ridgeline.console;
 
 import io.quarkus.vertx.http.ManagementInterface;
 import io.ridgeline.client.ErrorCode;
-import io.ridgeline.runtime.call.HttpRequests;
 import io.ridgeline.runtime.node.Node;
-import io.ridgeline.runtime.refusal.RefusedException;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
-import io.vertx.ext.web.handler.BodyHandler;
 import jakarta.enterprise.event.Observes;
 import jakarta.inject.Provider;
 import jakarta.inject.Singleton;
@@ -18,7 +15,6 @@ import jakarta.inject.Singleton;
 @Singleton
 final class ConsoleRoutes {
     private static final String PATH = "/console/";
-    private static final long BODY_BYTES_MAX = 10L << 20;
 
     /// Allows only the page's own files. Only the templates of lit-html can become markup.
     private static final String CONTENT_SECURITY_POLICY =
@@ -26,7 +22,6 @@ final class ConsoleRoutes {
                     + " connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none';"
                     + " require-trusted-types-for 'script'; trusted-types lit-html";
 
-    private final BodyHandler bodies = BodyHandler.create(false).setBodyLimit(BODY_BYTES_MAX);
     private final Node node;
     private final Provider<ConsoleApi> api;
 
@@ -43,10 +38,13 @@ final class ConsoleRoutes {
         // These routes precede the login of the management port, and pass no request on.
         router.post(PATH + "api/*")
                 .order(Integer.MIN_VALUE)
-                .handler(this::receiveBody)
                 .handler(context -> {
                     secure(context.response());
-                    api.get().handle(context, pathBelow(PATH + "api/", context));
+                    String name = pathBelow(PATH + "api/", context);
+                    ConsoleBody.receive(
+                            context,
+                            node.configuration().values().timings().requestTimeout(),
+                            body -> api.get().handle(context, name, body));
                 })
                 .failureHandler(context ->
                         new ConsoleError(
@@ -57,30 +55,6 @@ final class ConsoleRoutes {
                 .order(Integer.MIN_VALUE)
                 .blockingHandler(ConsoleRoutes::sendFile, false);
         router.get("/").handler(ConsoleRoutes::redirect);
-    }
-
-    /// Buffers the body, if there is memory for it and it arrives in time.
-    private void receiveBody(RoutingContext context) {
-        String length = context.request().getHeader(HttpHeaders.CONTENT_LENGTH);
-        long bytes =
-                length == null ? BODY_BYTES_MAX : Math.min(Long.parseLong(length), BODY_BYTES_MAX);
-        try {
-            HttpRequests.requireMemory(context, bytes);
-        } catch (RefusedException e) {
-            new ConsoleError(ErrorCode.OVERLOADED, e.refusal().message()).send(context.response());
-            return;
-        }
-        long timer =
-                context.vertx()
-                        .setTimer(
-                                node.configuration().values().timings().requestTimeout().toMillis(),
-                                _ -> {
-                                    if (!context.request().isEnded()) {
-                                        context.response().reset();
-                                    }
-                                });
-        context.addEndHandler(_ -> context.vertx().cancelTimer(timer));
-        bodies.handle(context);
     }
 
     private static void sendFile(RoutingContext context) {

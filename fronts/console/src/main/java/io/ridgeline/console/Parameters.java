@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// The parameters of a request: a JSON object with texts. Invalid ones cause an
 /// [IllegalArgumentException].
 record Parameters(JsonObject json) {
-    private static final int BYTES_MAX = 64 << 10;
+    static final int BYTES_MAX = 64 << 10;
 
     static Parameters parse(@Nullable Buffer body) {
         if (body != null && body.length() > BYTES_MAX) {

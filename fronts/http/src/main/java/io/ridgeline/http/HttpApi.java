@@ -150,7 +150,7 @@ public final class HttpApi {
         HttpServerRequest request = routing.request();
         Caller caller = new Caller(credentials, request.remoteAddress().hostAddress());
         try {
-            HttpRequests.requireMemory(routing, 0);
+            HttpRequests.requireMemory(routing);
             return new Exchange.Login(caller, stores.logIn(caller));
         } catch (RefusedException e) {
             if (e.refusal().code() != ErrorCode.UNAUTHENTICATED

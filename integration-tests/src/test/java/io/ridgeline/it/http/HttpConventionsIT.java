@@ -25,6 +25,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -154,8 +155,10 @@ class HttpConventionsIT {
 
     @Test
     void theLimitsOfUrlsAndNestingAreNamed() {
-        http.given().get("/events?limit=1" + types(500)).then().statusCode(200);
-        assertThat(problem(http.given().get("/events?limit=1" + types(2_000)), 414, "TOO_LARGE"))
+        // An open connection would keep the memory for its longest URL, which another test checks.
+        Supplier<RequestSpecification> once = () -> http.given().header("Connection", "close");
+        once.get().get("/events?limit=1" + types(500)).then().statusCode(200);
+        assertThat(problem(once.get().get("/events?limit=1" + types(2_000)), 414, "TOO_LARGE"))
                 .contains("URL");
         assertThat(
                         problem(

@@ -186,13 +186,38 @@ class FullNodeIT {
         String classes = allOf(13, _ -> "{\"pattern\":\"" + "\\\\pL".repeat(4_900) + "\"}");
         String nested = "{\"not\":".repeat(50) + allOf(80_000, _ -> "{}") + "}".repeat(50);
         String references = allOf(50, i -> "{\"$ref\":\"#/x" + "/not".repeat(i) + "\"}");
-        for (String schema : List.of(classes, "{\"x\":" + nested + "," + references.substring(1))) {
+        String smaller = "{\"not\":".repeat(50) + allOf(15_000, _ -> "{}") + "}".repeat(50);
+        String byUri = references.replace("#", "urn:s#").substring(1);
+        for (String schema :
+                List.of(
+                        classes,
+                        "{\"x\":" + nested + "," + references.substring(1),
+                        "{\"$id\":\"urn:s\",\"x\":" + smaller + "," + byUri)) {
             assertRefused(
                     () -> register("Expanding", schema),
                     "INVALID_REQUEST",
                     "memory",
                     "RIDGELINE_HEAP");
         }
+    }
+
+    @Test
+    @Order(4)
+    void aLargeSchemaCanBeImportedAndRegisteredAgain() {
+        RegisterSchemaRequest.Builder request =
+                RegisterSchemaRequest.newBuilder()
+                        .setType("Imported")
+                        .setFormat("json-schema")
+                        .setDefinition(
+                                ByteString.copyFromUtf8(
+                                        "{\"pattern\":\"" + "\\\\pL".repeat(1_600) + "\"}"));
+        SchemaRegistryGrpc.SchemaRegistryBlockingStub registry =
+                SchemaRegistryGrpc.newBlockingStub(node.channel());
+        assertRefused(() -> registry.registerSchema(request.build()), "INVALID_REQUEST", "memory");
+
+        registry.registerSchema(request.clone().setSchemaId(1).build());
+
+        assertThat(registry.registerSchema(request.build()).getDuplicate()).isTrue();
     }
 
     /// Together, the compiled schemas are larger than the heap.
@@ -387,6 +412,9 @@ class FullNodeIT {
         } finally {
             channel.shutdownNow();
         }
+        patiently()
+                .until(() ->
+                        node.metric("ridgeline_memory_used_bytes", "use=\"subscriptions\"") < MIB);
     }
 
     @Test

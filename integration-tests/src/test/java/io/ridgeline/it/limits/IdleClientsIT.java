@@ -126,7 +126,7 @@ class IdleClientsIT {
         } else {
             append("small");
         }
-        assertThat(node.metric("ridgeline_client_connections")).isPositive();
+        eventually().until(() -> node.metric("ridgeline_client_connections") > 0);
     }
 
     private static void open(

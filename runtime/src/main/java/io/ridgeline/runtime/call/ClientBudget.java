@@ -22,7 +22,7 @@ public final class ClientBudget {
 
     /// The users of memory, each with the 64ths of the share beyond which it is refused.
     public enum Kind {
-        UPLOAD("large request", 32),
+        UPLOAD("large request", 56),
         SUBSCRIPTION("subscription or member", 56),
         STREAMING_CALL("streaming call", 60),
         READ("read", 62),

@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.util.AttributeKey;
 import io.ridgeline.runtime.call.ClientBudget.Kind;
@@ -146,35 +147,38 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
     /// May be out of date on other threads than that of the connection.
     private boolean hasCalls() {
         Http2ConnectionHandler http2 = channel.pipeline().get(Http2ConnectionHandler.class);
-        return requests.get() > 0 || (http2 != null && http2.connection().numActiveStreams() > 0);
+        ChannelOutboundBuffer unsent = channel.unsafe().outboundBuffer();
+        return requests.get() > 0
+                || (http2 != null && http2.connection().numActiveStreams() > 0)
+                || (isHttp && unsent != null && unsent.totalPendingWriteBytes() > 0);
     }
 
-    /// gRPC sends `GOAWAY` first, and still serves the calls that are under way.
+    /// A call that has just begun is still served. gRPC sends `GOAWAY` first, and then waits for
+    /// the client, which may never answer.
     @Override
     public void evict() {
         releaseAll();
         channel.eventLoop()
                 .execute(() -> {
-                    if (isHttp && !hasCalls()) {
-                        closeNow();
+                    if (isHttp) {
+                        closeOnceIdle();
                     } else {
                         Future<?> _ = channel.close();
-                        closeOnceIdle();
+                        closeLater();
                     }
                 });
     }
 
-    /// A graceful close waits for the client, which may never answer.
+    private void closeLater() {
+        Future<?> _ = channel.eventLoop().schedule(this::closeOnceIdle, 1, TimeUnit.SECONDS);
+    }
+
     private void closeOnceIdle() {
-        Runnable check =
-                () -> {
-                    if (channel.isOpen() && hasCalls()) {
-                        closeOnceIdle();
-                    } else {
-                        closeNow();
-                    }
-                };
-        Future<?> _ = channel.eventLoop().schedule(check, 1, TimeUnit.SECONDS);
+        if (channel.isOpen() && hasCalls()) {
+            closeLater();
+        } else {
+            closeNow();
+        }
     }
 
     /// Bypasses the handlers, which would delay it.

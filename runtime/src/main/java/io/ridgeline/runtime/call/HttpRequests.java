@@ -15,7 +15,7 @@ public final class HttpRequests {
     public static final String ROUTE = "ridgeline-memory";
 
     private static final String REFUSAL = "ridgeline.refusal";
-    private static final int SMALL_BODY_BYTES = 64 << 10;
+    private static final int SMALL_BODY_BYTES = 4 << 10;
 
     private HttpRequests() {}
 
@@ -42,15 +42,21 @@ public final class HttpRequests {
         routing.next();
     }
 
-    /// Checks that a request has got its memory, and takes more for a body on the heap.
+    /// Checks that a request has got its memory.
     ///
-    /// @throws RefusedException if there is none
-    public static void requireMemory(RoutingContext routing, long bodyBytes) {
+    /// @throws RefusedException if it has not
+    public static void requireMemory(RoutingContext routing) {
         if (routing.get(REFUSAL) instanceof RefusedException refused) {
             throw refused;
-        } else if (bodyBytes > 0) {
-            take(routing, bodyBytes > SMALL_BODY_BYTES ? Kind.UPLOAD : Kind.CALL, bodyBytes);
         }
+    }
+
+    /// Counts a further part of a body that is kept on the heap.
+    ///
+    /// @param totalBytes the size of the body so far, with this part
+    /// @throws RefusedException if there is no memory for it
+    public static void countBody(RoutingContext routing, int bytes, int totalBytes) {
+        take(routing, totalBytes > SMALL_BODY_BYTES ? Kind.UPLOAD : Kind.CALL, bytes);
     }
 
     private static void take(RoutingContext routing, Kind kind, long bytes) {

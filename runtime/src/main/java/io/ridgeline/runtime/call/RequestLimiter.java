@@ -33,6 +33,9 @@ public final class RequestLimiter extends ServerStreamTracer.Factory implements 
     /// The maximum size of a small request. A quarter of the memory is reserved for these.
     private static final int SMALL_REQUEST_BYTES = 64 << 10;
 
+    /// The health check, which shares the reserve of the appends.
+    private static final String PROBE = "grpc.health.v1.Health/Check";
+
     private static final Duration STALLED_AFTER = Duration.ofSeconds(1);
     private static final long RETRY_AFTER_MILLIS = 500;
 
@@ -88,7 +91,8 @@ public final class RequestLimiter extends ServerStreamTracer.Factory implements 
         if (method.getType() == MethodDescriptor.MethodType.BIDI_STREAMING) {
             return Kind.STREAMING_CALL;
         }
-        return method.getFullMethodName().contains("/Append") ? Kind.APPEND : Kind.CALL;
+        String name = method.getFullMethodName();
+        return name.contains("/Append") || name.equals(PROBE) ? Kind.APPEND : Kind.CALL;
     }
 
     private static long bytesOf(Metadata headers) {

@@ -48,7 +48,7 @@ public record SchemaCommands(
     public RegisterSchemaResponse register(RegisterSchemaRequest request) {
         String type = request.getType();
         Schema unnumbered = schemaOf(request);
-        ParsedSchema parsed = parse(unnumbered);
+        ParsedSchema parsed = parse(unnumbered, request);
         int id = request.getSchemaId();
         for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
             RegistryState state = newest();
@@ -109,9 +109,18 @@ public record SchemaCommands(
                 .build();
     }
 
-    private ParsedSchema parse(Schema schema) {
+    /// The limit on memory is for new schemas. It spares those that are registered already, and
+    /// those that an import or a repair stores under their ids.
+    private ParsedSchema parse(Schema schema, RegisterSchemaRequest request) {
+        boolean isOld =
+                (request.getSchemaId() != 0 && !request.getDryRun())
+                        || newest().of(schema.getType()).stream()
+                                .anyMatch(each ->
+                                        each.stored()
+                                                .getDefinition()
+                                                .equals(schema.getDefinition()));
         try {
-            return formats.parseNew(schema, heapBytesMax);
+            return isOld ? formats.parse(schema) : formats.parseNew(schema, heapBytesMax);
         } catch (InvalidSchemaException e) {
             throw RefusedException.invalid(
                     "definition",

@@ -2,7 +2,9 @@ package io.ridgeline.schema.json;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ridgeline.spi.schema.InvalidSchemaException;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 
 /// Adds up the heap for the parts of one schema before they are compiled. Thread-safe.
 final class HeapEstimate {
@@ -30,10 +32,28 @@ final class HeapEstimate {
     }
 
     /// Adds a document without its patterns. The library compiles the target of each reference
-    /// again.
+    /// again. A pointer starts at a subschema with an `$id`, so all of those are tried.
     void add(SchemaDocument document) {
         addTree(document.root());
-        document.references().distinct().map(document::target).forEach(this::addTree);
+        List<SchemaDocument> resources =
+                Stream.concat(
+                                Stream.of(document.root()),
+                                document.root().valueStream().flatMap(HeapEstimate::withId))
+                        .map(SchemaDocument::new)
+                        .toList();
+        document.references()
+                .distinct()
+                .filter(reference -> reference.contains("#/") || reference.equals("#"))
+                .map(reference -> reference.substring(reference.indexOf('#')))
+                .flatMap(pointer -> resources.stream().map(each -> each.target(pointer)))
+                .filter(target -> !target.isMissingNode())
+                .forEach(this::addTree);
+    }
+
+    private static Stream<JsonNode> withId(JsonNode node) {
+        return Stream.concat(
+                Stream.of(node).filter(each -> each.path("$id").isTextual()),
+                node.valueStream().flatMap(HeapEstimate::withId));
     }
 
     private void addTree(JsonNode node) {

@@ -4,7 +4,9 @@ import io.ridgeline.runtime.group.feed.GroupSelection;
 import io.ridgeline.runtime.memory.MemoryShare;
 import io.ridgeline.runtime.refusal.RefusedException;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// Counts the definitions of all groups in the memory budget, for one term. The leader keeps each
 /// filter compiled, which can take a thousand times its size. For the leader's thread.
@@ -30,8 +32,10 @@ final class DefinitionMemory {
     /// Counts a new or changed definition. A smaller one frees nothing, since the leader keeps the
     /// first one of its term.
     ///
+    /// @param ownGroups those of a user who is limited to streams, and so gets at most half of the
+    ///   memory that others have not taken; null for other users
     /// @throws RefusedException if it does not fit
-    void reserve(String group, GroupSelection selection) {
+    void reserve(String group, GroupSelection selection, @Nullable List<String> ownGroups) {
         long bytes = selection.heapBytes();
         long more = bytes - bytesByGroup.getOrDefault(group, 0L);
         if (more <= 0) {
@@ -39,10 +43,15 @@ final class DefinitionMemory {
         }
         if (bytes <= SMALL_BYTES_MAX) {
             share.take(more);
-        } else if (!share.tryTake(more)) {
+        } else if ((ownGroups != null && exceedsHalf(ownGroups, more)) || !share.tryTake(more)) {
             throw GroupRefusals.definitionsTooLarge(group, bytes, share);
         }
         bytesByGroup.put(group, bytes);
+    }
+
+    private boolean exceedsHalf(List<String> ownGroups, long more) {
+        long own = ownGroups.stream().mapToLong(name -> bytesByGroup.getOrDefault(name, 0L)).sum();
+        return own + more > share.limitBytes() - share.usedBytes() - more;
     }
 
     void release(String group) {

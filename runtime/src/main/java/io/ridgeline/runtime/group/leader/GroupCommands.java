@@ -143,7 +143,7 @@ final class GroupCommands {
             throw GroupRefusals.unfinishedUpgrade(create.getGroup());
         }
         RetryPolicy retries = merged(defaults(wanted), create, wanted);
-        definitions.reserve(create.getGroup(), wanted);
+        reserve(create.getGroup(), wanted);
         Group group =
                 leader.create(
                         create.getGroup(),
@@ -152,6 +152,18 @@ final class GroupCommands {
                         origin.places());
         groupId = group.id();
         return change(group, true);
+    }
+
+    private void reserve(String group, GroupSelection selection) {
+        definitions.reserve(
+                group,
+                selection,
+                request.prefixes().isEmpty()
+                        ? null
+                        : leader.groups().values().stream()
+                                .filter(this::isAccessible)
+                                .map(Group::name)
+                                .toList());
     }
 
     private static RetryPolicy defaults(GroupSelection selection) {
@@ -189,7 +201,7 @@ final class GroupCommands {
         boolean isChanged =
                 !updated.definition().equals(stored.definition()) || !after.equals(before);
         if (isChanged) {
-            definitions.reserve(group.name(), updated);
+            reserve(group.name(), updated);
             group.setSettings(updated.settings(after));
         }
         return change(group, isChanged);

@@ -84,7 +84,7 @@ public final class GroupRefusals {
         return of(
                 ErrorCode.COMMAND_REFUSED,
                 group,
-                "the definition of group %s needs %d KiB of memory, but all groups together may use %d KiB and have taken %d KiB; simplify its filter, delete unused groups, or raise RIDGELINE_HEAP on all nodes"
+                "the definition of group %s needs %d KiB of memory, but all groups together may use %d KiB and have taken %d KiB, and a user who is limited to streams gets half of the rest; simplify its filter, delete unused groups, or raise RIDGELINE_HEAP on all nodes"
                         .formatted(
                                 group,
                                 bytes >> 10,

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /// One term of this node as the leader: the engine's state, and the callers that wait for the end
 /// of a turn. For the leader's thread.
@@ -70,8 +71,10 @@ final class LeaderTerm implements GroupLeader.Host {
         statuses = new GroupStatuses(context, lags);
         leader = stream.load(this);
         definitions = new DefinitionMemory(node.definitions());
-        leader.groups()
-                .forEach((name, group) -> definitions.addStored(name, lags.of(group).selection));
+        // A definition that cannot be parsed must not leave others counted.
+        leader.groups().values().stream()
+                .collect(Collectors.toMap(Group::name, group -> lags.of(group).selection))
+                .forEach(definitions::addStored);
     }
 
     void onReport(NodeId from, Report report) {
