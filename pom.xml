@@ -435,34 +435,6 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-compiler-plugin</artifactId>
           <version>${compiler-plugin.version}</version>
-          <configuration>
-            <!-- With the other API, the loader's option would not reach javac's file manager. -->
-            <forceLegacyJavacApi>true</forceLegacyJavacApi>
-            <compilerArgs>
-              <arg>-XDprocloader=SharedProcessorLoader</arg>
-              <arg>-XDcompilePolicy=simple</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-              <!-- No "path": a module that has only tests has no folder of main classes. -->
-              <arg>-Xlint:all,-path,-processing,-classfile,-serial,-requires-automatic,-requires-transitive-automatic,-exports</arg>
-              <arg>${lint.doclint}</arg>
-              <arg>-Werror</arg>
-              <!-- one argument, one line -->
-              <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-(test-)?sources/.* -Xep:NullAway:ERROR -Xep:RequireExplicitNullMarking:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:ExcludedFieldAnnotations=jakarta.inject.Inject,io.quarkus.grpc.GrpcClient,org.junit.jupiter.api.io.TempDir</arg>
-            </compilerArgs>
-            <annotationProcessorPaths>
-              <path>
-                <groupId>com.google.errorprone</groupId>
-                <artifactId>error_prone_core</artifactId>
-                <version>${error-prone.version}</version>
-              </path>
-              <path>
-                <groupId>com.uber.nullaway</groupId>
-                <artifactId>nullaway</artifactId>
-                <version>${nullaway.version}</version>
-              </path>
-            </annotationProcessorPaths>
-          </configuration>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -616,14 +588,6 @@
             <forbidWildcardImports/>
           </java>
         </configuration>
-        <executions>
-          <execution>
-            <phase>validate</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>
@@ -639,6 +603,62 @@
       <properties>
         <test.pages>-XX:+UseTransparentHugePages</test.pages>
       </properties>
+    </profile>
+    <!-- Checks the format, and compiles with all warnings, Error Prone and NullAway. .ci/run activates it. -->
+    <profile>
+      <id>lint</id>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <configuration>
+                <!-- With the other API, the loader's option would not reach javac's file manager. -->
+                <forceLegacyJavacApi>true</forceLegacyJavacApi>
+                <compilerArgs>
+                  <arg>-XDprocloader=SharedProcessorLoader</arg>
+                  <arg>-XDcompilePolicy=simple</arg>
+                  <arg>--should-stop=ifError=FLOW</arg>
+                  <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+                  <!-- No "path": a module that has only tests has no folder of main classes. -->
+                  <arg>-Xlint:all,-path,-processing,-classfile,-serial,-requires-automatic,-requires-transitive-automatic,-exports</arg>
+                  <arg>${lint.doclint}</arg>
+                  <arg>-Werror</arg>
+                  <!-- one argument, one line -->
+                  <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-(test-)?sources/.* -Xep:NullAway:ERROR -Xep:RequireExplicitNullMarking:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:ExcludedFieldAnnotations=jakarta.inject.Inject,io.quarkus.grpc.GrpcClient,org.junit.jupiter.api.io.TempDir</arg>
+                </compilerArgs>
+                <annotationProcessorPaths>
+                  <path>
+                    <groupId>com.google.errorprone</groupId>
+                    <artifactId>error_prone_core</artifactId>
+                    <version>${error-prone.version}</version>
+                  </path>
+                  <path>
+                    <groupId>com.uber.nullaway</groupId>
+                    <artifactId>nullaway</artifactId>
+                    <version>${nullaway.version}</version>
+                  </path>
+                </annotationProcessorPaths>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+        <plugins>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <phase>validate</phase>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <!-- The tests of .ci/run; see docs/internals/testing.md. -->
     <profile>
@@ -817,10 +837,6 @@
             <plugin>
               <groupId>org.apache.maven.plugins</groupId>
               <artifactId>maven-compiler-plugin</artifactId>
-              <configuration>
-                <compilerArgs combine.self="override"/>
-                <annotationProcessorPaths combine.self="override"/>
-              </configuration>
               <executions>
                 <execution>
                   <id>default-testCompile</id>
@@ -885,16 +901,6 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-enforcer-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>default</id>
-                <phase>none</phase>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <groupId>com.diffplug.spotless</groupId>
-            <artifactId>spotless-maven-plugin</artifactId>
             <executions>
               <execution>
                 <id>default</id>

@@ -297,6 +297,7 @@ class QueryIT {
     }
 
     @Test
+    @Tag("ci")
     void racingWritersNeverOverbookACourseWhileItsCoordinatorIsKilled() throws Exception {
         int seats = 60;
         int victim = cluster.coordinatorOf(partition());

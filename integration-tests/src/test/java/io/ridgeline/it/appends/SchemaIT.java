@@ -104,6 +104,7 @@ class SchemaIT {
     }
 
     @Test
+    @Tag("ci")
     void aNodeWithoutTheRegistryEnforcesItAlsoAfterItsCoordinatorIsKilled() {
         int partition = Slots.slotOf("$schemas") * PARTITIONS / Slots.COUNT;
         Node outsider =

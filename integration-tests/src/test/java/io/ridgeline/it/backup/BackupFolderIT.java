@@ -22,6 +22,7 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -136,6 +137,7 @@ class BackupFolderIT {
     }
 
     @Test
+    @Tag("ci")
     void aTrialRestoreIgnoresTheSettingsOfTheUserAndLeavesNothing() throws IOException {
         long events = good(backup("create", "proven", KEY, key)).get("events").asLong();
         Path temporary = Files.createDirectory(folder.resolve("a temporary földer"));
@@ -199,6 +201,7 @@ class BackupFolderIT {
     }
 
     @Test
+    @Tag("ci")
     void aPrunedFolderIsContinuedAndRestored() throws IOException {
         good(backup("create", "pruned", KEY, key));
         append();

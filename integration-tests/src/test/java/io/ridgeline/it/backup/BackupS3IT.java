@@ -34,6 +34,7 @@ import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
@@ -76,6 +77,7 @@ class BackupS3IT {
     }
 
     @Test
+    @Tag("ci")
     void backupsAreCreatedAndRestoredOverAConnectionThatBreaks() throws IOException {
         String url = "s3://backups/für später/a+b/";
         Set<String> seen = ConcurrentHashMap.newKeySet();

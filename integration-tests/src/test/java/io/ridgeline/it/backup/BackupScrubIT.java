@@ -20,9 +20,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Erasures in the backups of a real node. `ScrubTest` covers the bytes, and all interruptions.
+@Tag("ci")
 class BackupScrubIT {
     private static final Duration PATIENCE = Duration.ofMinutes(3);
 

@@ -38,6 +38,7 @@ import picocli.CommandLine.Model.OptionSpec;
 /// Runs every command against files and nodes that it cannot use. Each must name the cause and the
 /// next step, and wait for a node in the same way.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("ci")
 class CommandFailuresIT {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 
@@ -232,7 +233,6 @@ class CommandFailuresIT {
     }
 
     @Test
-    @Tag("ci")
     void longWorkShowsItsProgressInALog() {
         List<CommandTree.Running> running = new ArrayList<>();
         cluster.pause(1);
@@ -363,7 +363,6 @@ class CommandFailuresIT {
     }
 
     @Test
-    @Tag("ci")
     void aSubscriberThatIsStoppedPrintsWhereToContinue() {
         Cli cli = new Cli(folder, cluster.node(1).port());
         cli.json("append", "followed", "--type", "Old");

@@ -29,12 +29,14 @@ import java.util.Random;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /// Imports from other stores. The example of `adapters/axon4` imports a table that Axon itself has
 /// filled.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("ci")
 class ImportSourcesIT {
     private final Path folder = TestEnvironment.folder(ImportSourcesIT.class, "node");
     private final Node node = Node.on(folder.resolve("data")).start();

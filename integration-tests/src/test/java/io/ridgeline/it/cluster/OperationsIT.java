@@ -129,6 +129,7 @@ class OperationsIT {
     }
 
     @Test
+    @Tag("ci")
     void aTransferUnderLoadLetsNoWriteFail() {
         underLoad(() -> {
             for (int partition = 0; partition < 32; partition++) {

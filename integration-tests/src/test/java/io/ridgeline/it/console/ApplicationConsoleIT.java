@@ -39,10 +39,12 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The console's views for the developers of an application, in a real browser, on one node with
 /// logins. The reader and the writer are limited to the streams of `shop-`.
+@Tag("ci")
 class ApplicationConsoleIT {
     private static final Path FOLDER = TestEnvironment.folder(ApplicationConsoleIT.class, "node");
     private static final Duration PATIENCE = Duration.ofSeconds(60);

@@ -477,6 +477,7 @@ class ConsoleIT {
     }
 
     @Test
+    @Tag("ci")
     void eventsAreErasedAfterADryRunAndAConfirmation() {
         String stream = "patient " + MARKUP;
         client.append(stream)
@@ -536,6 +537,7 @@ class ConsoleIT {
 
     @Test
     @Order(Order.DEFAULT + 1)
+    @Tag("ci")
     void parkedStreamsAreFoundRetriedAndSkipped() {
         Set<String> handled = ConcurrentHashMap.newKeySet();
         AtomicBoolean isFixed = new AtomicBoolean();
@@ -623,6 +625,7 @@ class ConsoleIT {
     }
 
     @Test
+    @Tag("ci")
     void withoutLoginsOtherSitesAndHostNamesAreRefused() {
         Browser browser = browser();
         try (Node open =
@@ -654,6 +657,7 @@ fetch(arguments[0], {method: 'POST', headers: {'X-Ridgeline-Console': 'true'},
     }
 
     @Test
+    @Tag("ci")
     void theConsoleCanBeTurnedOff() {
         try (Node off =
                 Node.on(TestEnvironment.folder(ConsoleIT.class, "off").resolve("data"))

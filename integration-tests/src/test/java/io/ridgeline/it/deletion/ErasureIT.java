@@ -390,6 +390,7 @@ class ErasureIT {
     }
 
     @Test
+    @Tag("ci")
     void twoLargeErasuresAtOnceLeaveNoEventAndNoStreamWithoutANotice() {
         for (int batch = 0; batch < 5; batch++) {
             Append append = client.append("bulk-0").partitionKey("bulk");

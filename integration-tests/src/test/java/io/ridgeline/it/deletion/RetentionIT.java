@@ -186,6 +186,7 @@ class RetentionIT {
     }
 
     @Test
+    @Tag("ci")
     void aRuleWaitsForAGroupAndForItsParkedStreams() {
         client.group("slow").streamPrefix("held-").shared().attempts(1).create();
         append("held-good", 3);

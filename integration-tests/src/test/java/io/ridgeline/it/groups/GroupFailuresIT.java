@@ -36,9 +36,11 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Consumer groups whose handlers fail. Each test has streams and groups of its own.
+@Tag("ci")
 class GroupFailuresIT {
     private static final Node node =
             Node.on(TestEnvironment.folder(GroupFailuresIT.class, "node").resolve("data"))

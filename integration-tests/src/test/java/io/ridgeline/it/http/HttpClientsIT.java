@@ -19,9 +19,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Clients in Node.js use the HTTP API. Skipped if Node.js or the npm registry is not available.
+@Tag("ci")
 class HttpClientsIT {
     private static final Path FOLDER = TestEnvironment.folder(HttpClientsIT.class, "clients");
     private static final int PORT = FreePorts.tcp();

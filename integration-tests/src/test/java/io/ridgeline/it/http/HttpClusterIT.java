@@ -16,9 +16,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The HTTP API of three nodes, each of which lacks some partitions.
+@Tag("ci")
 class HttpClusterIT {
 
     @Test

@@ -42,6 +42,7 @@ import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
@@ -306,6 +307,7 @@ class WorkQueuesIT {
     /// node.
     @Test
     @Order(Integer.MAX_VALUE)
+    @Tag("ci")
     void thousandsOfParkedEventsSurviveACrash() {
         int events = TestEnvironment.setting("it.parked", 5_000);
         IntStream.range(0, events / 500).forEach(_ -> append("many", 500));

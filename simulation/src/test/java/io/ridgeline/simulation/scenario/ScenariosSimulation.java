@@ -6,7 +6,6 @@ import io.ridgeline.simulation.mutant.Simulator;
 import io.ridgeline.simulation.runner.Mutant;
 import io.ridgeline.simulation.runner.Simulation;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
@@ -28,27 +27,12 @@ class ScenariosSimulation {
                                                 .isNull()));
     }
 
-    @TestFactory
-    Stream<DynamicTest> breakAPromiseWithoutTheirRule() {
-        return withoutRules(rule -> !isOfARegression(rule));
-    }
-
     /// Each mutant takes a compilation.
     @TestFactory
     @Tag("ci")
-    Stream<DynamicTest> reachTheDefectsThatSeedsHaveFound() {
-        return withoutRules(ScenariosSimulation::isOfARegression);
-    }
-
-    private static boolean isOfARegression(String rule) {
-        return RegressionScenarios.all().stream()
-                .anyMatch(scenario -> scenario.rules().contains(rule));
-    }
-
-    private static Stream<DynamicTest> withoutRules(Predicate<String> rules) {
+    Stream<DynamicTest> breakAPromiseWithoutTheirRule() {
         return Mutant.all().stream()
-                .filter(mutant ->
-                        rules.test(mutant.name()) && !Scenarios.of(mutant.name()).isEmpty())
+                .filter(mutant -> !Scenarios.of(mutant.name()).isEmpty())
                 .flatMap(mutant -> {
                     Simulator simulator = mutant.simulator();
                     return Scenarios.of(mutant.name()).stream()

@@ -46,15 +46,24 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// itself has read. The nodes of the release were ended with `kill -9`.
 class StoredDataIT {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Path MOST_FEATURES = Path.of("7dbb59c2/one-node.tar.gz");
 
     /// The adapters and [StoredDeletionsIT] test their own archives.
-    static List<Path> archives() throws IOException {
+    static List<Path> otherArchives() throws IOException {
         return StoredCluster.archives(file ->
-                !file.endsWith("adapters.tar.gz") && !file.endsWith(StoredDeletionsIT.ARCHIVE));
+                !file.equals(MOST_FEATURES)
+                        && !file.endsWith("adapters.tar.gz")
+                        && !file.endsWith(StoredDeletionsIT.ARCHIVE));
+    }
+
+    @Test
+    void theDataWithTheMostFeaturesOpensWhole() throws IOException, SQLException {
+        theDataOfAReleaseOpensWhole(MOST_FEATURES);
     }
 
     @ParameterizedTest(name = "{0}")
-    @MethodSource("archives")
+    @MethodSource("otherArchives")
+    @org.junit.jupiter.api.Tag("ci")
     void theDataOfAReleaseOpensWhole(Path archive) throws IOException, SQLException {
         try (StoredCluster stored = new StoredCluster(archive)) {
             stored.start();
@@ -93,6 +102,7 @@ class StoredDataIT {
     }
 
     @Test
+    @org.junit.jupiter.api.Tag("ci")
     void theBackupsOfAReleaseCanBeScrubbed() throws IOException, SQLException {
         try (StoredCluster stored = new StoredCluster(Path.of("7dbcdf86/one-node.tar.gz"))) {
             stored.start();

@@ -21,11 +21,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Opens the data of [DeletionWorkload]. Deleted events stay deleted, limits go on deleting, and
 /// nothing else begins to.
+@Tag("ci")
 class StoredDeletionsIT {
     static final String ARCHIVE = "deletions.tar.gz";
 
