@@ -19,6 +19,8 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -26,10 +28,13 @@ import org.jspecify.annotations.Nullable;
 /// time takes them.
 ///
 /// Unlike a subscription, it also runs while its client reads nothing, and for a moment after its
-/// end.
+/// end. If those threads are busy, [#stepIfOverdue] does all its work but the reading.
 public final class MemberCall {
     /// Longer pauses end at a multiple of this time, so that idle members are served together.
     private static final long GRID_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+    /// A fraction of the lease, which leaves time to repeat a lost report.
+    public static final Duration STEP_DELAY_MAX = Duration.ofMillis(500);
 
     private static final int MESSAGES_AHEAD = 16;
 
@@ -51,7 +56,10 @@ public final class MemberCall {
     private volatile long heardAtNanos = startedNanos;
     private final AtomicInteger messagesToRequest = new AtomicInteger(MESSAGES_AHEAD);
 
-    // Used by the thread that holds the work.
+    private final Lock stepping = new ReentrantLock();
+
+    // Guarded by the lock.
+    private long steppedAtNanos = startedNanos;
     private @Nullable MemberSession session;
     private boolean hasJoin;
 
@@ -207,22 +215,48 @@ public final class MemberCall {
 
     private void run() {
         int seen = work.get();
-        boolean hasMore = false;
+        boolean hasMore;
+        stepping.lock();
         try {
-            hasMore = !done.isDone() && step();
-        } catch (RuntimeException | Error e) {
-            // The state of the dispatcher is unknown, so its progress is not reported.
-            close(ReadFailures.report(e));
-            finish();
+            hasMore = stepOrFail(true);
+        } finally {
+            stepping.unlock();
         }
         if (hasMore || work.addAndGet(-seen) != 0) {
             schedule();
         }
     }
 
-    private boolean step() {
+    /// Takes a step without reading if the call has waited too long for a thread. Otherwise the
+    /// reads of others would cost a live member its lease (G4), and its successor would read again.
+    void stepIfOverdue() {
+        if (work.get() > 0 && stepping.tryLock()) {
+            try {
+                if (System.nanoTime() - steppedAtNanos >= STEP_DELAY_MAX.toNanos()
+                        && stepOrFail(false)) {
+                    wake();
+                }
+            } finally {
+                stepping.unlock();
+            }
+        }
+    }
+
+    private boolean stepOrFail(boolean mayRead) {
+        try {
+            return !done.isDone() && step(mayRead);
+        } catch (RuntimeException | Error e) {
+            // The state of the dispatcher is unknown, so its progress is not reported.
+            close(ReadFailures.report(e));
+            finish();
+            return false;
+        }
+    }
+
+    private boolean step(boolean mayRead) {
         takeInputs();
         long now = System.nanoTime();
+        steppedAtNanos = now;
         if (!hasJoin && now - startedNanos > GroupTimings.MEMBER_TIMEOUT_NANOS) {
             close(Refusal.missingRequest());
         }
@@ -236,7 +270,7 @@ public final class MemberCall {
             } else if (hasEvents.getAndSet(false)) {
                 dispatcher.onEvents();
             }
-            hasMore = session.step(now);
+            hasMore = session.step(now, mayRead);
             nanosUntilStep = dispatcher.nanosUntilStep(now);
         }
         if (isClosed && (session == null || session.dispatcher().isDone())) {

@@ -41,6 +41,7 @@ final class MemberFeeds {
     private final Set<Feed> open = new HashSet<>();
     private NewEventWatcher.@Nullable Watch watch;
     private @Nullable Refusal failure;
+    private boolean mayRead = true;
 
     /// @param onEvents has the feeds read; any thread may call it
     MemberFeeds(MemberDependencies node, GroupSelection selection, Runnable onEvents) {
@@ -56,6 +57,11 @@ final class MemberFeeds {
         Feed feed = new Feed(origin, streams);
         open.add(feed);
         return feed;
+    }
+
+    /// @param isAllowed if false, each read yields at once
+    void allowReads(boolean isAllowed) {
+        mayRead = isAllowed;
     }
 
     /// {@return the reason why a feed has failed for seconds; otherwise null}
@@ -133,6 +139,9 @@ final class MemberFeeds {
 
         @Override
         public LogMerge.Pause read(Sink sink, long wanted) {
+            if (!mayRead) {
+                return LogMerge.Pause.YIELDED;
+            }
             readAtNanos = System.nanoTime();
             isDrained = false;
             if (erasures != node.watcher().erasures()) {

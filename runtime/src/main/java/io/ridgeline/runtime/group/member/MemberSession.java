@@ -135,7 +135,8 @@ final class MemberSession implements Dispatcher.Host {
     }
 
     /// {@return whether another step should follow at once}
-    boolean step(long nowNanos) {
+    boolean step(long nowNanos, boolean mayRead) {
+        feeds.allowReads(mayRead);
         try {
             boolean hasMore = dispatcher.step(nowNanos);
             feeds.maintain(nowNanos);

@@ -85,6 +85,12 @@ public final class Members {
         }
     }
 
+    /// Keeps the leases of the members that wait for a thread. Call it every
+    /// [MemberCall#STEP_DELAY_MAX]. May block on the disk.
+    public void stepOverdue() {
+        bySession.values().forEach(MemberCall::stepIfOverdue);
+    }
+
     /// Ends the calls that are open.
     public void endAll(Refusal reason) {
         bySession.values().forEach(member -> member.end(reason));
