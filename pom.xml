@@ -74,8 +74,9 @@
     <argLine/>
     <!-- Most tests and their nodes end before the optimizing compiler pays off, or compiling all that was hot in training. -->
     <test.jit>-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining</test.jit>
-    <!-- Saves a fifth of the CPU time for the start of a node or a command: less compiling, no relocation of the start-up cache, and less memory to touch. -->
-    <test.processes>${test.jit} -XX:Tier3InvocationThreshold=1000 -XX:Tier3MinInvocationThreshold=500 -XX:Tier3CompileThreshold=6000 -XX:ArchiveRelocationMode=0 -XX:NewSize=24m</test.processes>
+    <!-- A node or command starts without relocating the start-up cache, and with less memory to touch. Higher thresholds for the
+         compiler do not pay off: they keep a cluster's heartbeats in the interpreter. -->
+    <test.processes>${test.jit} -XX:ArchiveRelocationMode=0 -XX:NewSize=24m</test.processes>
     <!-- The tags of the tests that do not run. -Pci and -Plong add those with their name. -->
     <test.excluded>ci,long</test.excluded>
     <test.excluded.unit>${test.excluded}</test.excluded.unit>
