@@ -135,9 +135,13 @@ public final class GroupService {
     /// Begins the work in the background, once the node has opened its partitions.
     public void start() {
         leader.loop().start();
-        context.threads()
-                .timer("group-leases")
-                .repeat(MemberCall.STEP_DELAY_MAX, MemberCall.STEP_DELAY_MAX, members::stepOverdue);
+        Executor threads = context.threads().pool("group-leases", 4);
+        forMembers
+                .timer()
+                .repeat(
+                        MemberCall.STEP_DELAY_MAX,
+                        MemberCall.STEP_DELAY_MAX,
+                        () -> members.stepOverdue(threads));
     }
 
     /// Ends the calls of the present members, which join again elsewhere.

@@ -50,16 +50,17 @@ public final class MemberCall {
 
     private final Queue<Runnable> inputs = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean hasEvents = new AtomicBoolean();
+    private final AtomicBoolean hasExtraStep = new AtomicBoolean();
     private final AtomicInteger work = new AtomicInteger();
     private final long startedNanos = System.nanoTime();
     private volatile Executor executor;
     private volatile long heardAtNanos = startedNanos;
+    private volatile long steppedAtNanos = startedNanos;
     private final AtomicInteger messagesToRequest = new AtomicInteger(MESSAGES_AHEAD);
 
     private final Lock stepping = new ReentrantLock();
 
     // Guarded by the lock.
-    private long steppedAtNanos = startedNanos;
     private @Nullable MemberSession session;
     private boolean hasJoin;
 
@@ -229,11 +230,21 @@ public final class MemberCall {
 
     /// Takes a step without reading if the call has waited too long for a thread. Otherwise the
     /// reads of others would cost a live member its lease (G4), and its successor would read again.
-    void stepIfOverdue() {
-        if (work.get() > 0 && stepping.tryLock()) {
+    ///
+    /// @param threads for the step, whose check for an erased event may wait for another node
+    void stepIfOverdue(Executor threads) {
+        if (work.get() > 0
+                && System.nanoTime() - steppedAtNanos >= STEP_DELAY_MAX.toNanos()
+                && !hasExtraStep.getAndSet(true)) {
+            threads.execute(this::stepWithoutReading);
+        }
+    }
+
+    private void stepWithoutReading() {
+        hasExtraStep.set(false);
+        if (stepping.tryLock()) {
             try {
-                if (System.nanoTime() - steppedAtNanos >= STEP_DELAY_MAX.toNanos()
-                        && stepOrFail(false)) {
+                if (stepOrFail(false)) {
                     wake();
                 }
             } finally {

@@ -11,6 +11,7 @@ import java.security.SecureRandom;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
@@ -86,9 +87,9 @@ public final class Members {
     }
 
     /// Keeps the leases of the members that wait for a thread. Call it every
-    /// [MemberCall#STEP_DELAY_MAX]. May block on the disk.
-    public void stepOverdue() {
-        bySession.values().forEach(MemberCall::stepIfOverdue);
+    /// [MemberCall#STEP_DELAY_MAX].
+    public void stepOverdue(Executor threads) {
+        bySession.values().forEach(member -> member.stepIfOverdue(threads));
     }
 
     /// Ends the calls that are open.
