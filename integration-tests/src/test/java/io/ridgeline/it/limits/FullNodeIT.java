@@ -188,9 +188,15 @@ class FullNodeIT {
         String references = allOf(50, i -> "{\"$ref\":\"#/x" + "/not".repeat(i) + "\"}");
         String smaller = "{\"not\":".repeat(50) + allOf(15_000, _ -> "{}") + "}".repeat(50);
         String byUri = references.replace("#", "urn:s#").substring(1);
+        // Each reference is looked up under each id.
+        String lookups =
+                allOf(
+                        14_000,
+                        i -> (i < 8_000 ? "{\"$id\":\"%x\"}" : "{\"$ref\":\"#/%x\"}").formatted(i));
         for (String schema :
                 List.of(
                         classes,
+                        lookups,
                         "{\"x\":" + nested + "," + references.substring(1),
                         "{\"$id\":\"urn:s\",\"x\":" + smaller + "," + byUri)) {
             assertRefused(
@@ -215,9 +221,21 @@ class FullNodeIT {
                 SchemaRegistryGrpc.newBlockingStub(node.channel());
         assertRefused(() -> registry.registerSchema(request.build()), "INVALID_REQUEST", "memory");
 
-        registry.registerSchema(request.clone().setSchemaId(1).build());
+        request.setSchemaId(1);
+        String huge = allOf(13, _ -> "{\"pattern\":\"" + "\\\\pL".repeat(4_900) + "\"}");
+        assertRefused(
+                () ->
+                        registry.registerSchema(
+                                request.clone()
+                                        .setDefinition(ByteString.copyFromUtf8(huge))
+                                        .build()),
+                "INVALID_REQUEST",
+                "memory");
+        registry.registerSchema(request.clone().setDryRun(true).build());
+        registry.registerSchema(request.build());
 
-        assertThat(registry.registerSchema(request.build()).getDuplicate()).isTrue();
+        assertThat(registry.registerSchema(request.clearSchemaId().build()).getDuplicate())
+                .isTrue();
     }
 
     /// Together, the compiled schemas are larger than the heap.

@@ -40,6 +40,7 @@ public record SchemaCommands(
     /// Every node keeps the whole registry in memory.
     private static final long REGISTRY_BYTES_MAX = 8 << 20;
 
+    private static final int IMPORT_FACTOR = 8;
     private static final int NAME_BYTES_MAX = 512;
     private static final int ATTEMPTS_MAX = 20;
     private static final int PROBLEMS_SHOWN_MAX = 3;
@@ -109,18 +110,16 @@ public record SchemaCommands(
                 .build();
     }
 
-    /// The limit on memory is for new schemas. It spares those that are registered already, and
-    /// those that an import or a repair stores under their ids.
+    /// The limit on memory spares the schemas that are registered already. It is higher for those
+    /// that an import or a repair stores under their ids, since another cluster has accepted them.
     private ParsedSchema parse(Schema schema, RegisterSchemaRequest request) {
-        boolean isOld =
-                (request.getSchemaId() != 0 && !request.getDryRun())
-                        || newest().of(schema.getType()).stream()
-                                .anyMatch(each ->
-                                        each.stored()
-                                                .getDefinition()
-                                                .equals(schema.getDefinition()));
+        boolean isRegistered =
+                newest().of(schema.getType()).stream()
+                        .anyMatch(each ->
+                                each.stored().getDefinition().equals(schema.getDefinition()));
+        long bytesMax = request.getSchemaId() == 0 ? heapBytesMax : IMPORT_FACTOR * heapBytesMax;
         try {
-            return isOld ? formats.parse(schema) : formats.parseNew(schema, heapBytesMax);
+            return isRegistered ? formats.parse(schema) : formats.parseNew(schema, bytesMax);
         } catch (InvalidSchemaException e) {
             throw RefusedException.invalid(
                     "definition",

@@ -11,6 +11,9 @@ final class HeapEstimate {
     private static final int OBJECT_BYTES = 400;
     private static final int VALUE_BYTES = 48;
 
+    /// A lookup that finds nothing takes no memory, but the limit must also bound their number.
+    private static final int LOOKUP_BYTES = 8;
+
     private final long bytesMax;
     private final AtomicLong bytes = new AtomicLong();
 
@@ -41,10 +44,14 @@ final class HeapEstimate {
                                 document.root().valueStream().flatMap(HeapEstimate::withId))
                         .map(SchemaDocument::new)
                         .toList();
-        document.references()
-                .distinct()
-                .filter(reference -> reference.contains("#/") || reference.equals("#"))
-                .map(reference -> reference.substring(reference.indexOf('#')))
+        List<String> pointers =
+                document.references()
+                        .distinct()
+                        .filter(reference -> reference.contains("#/") || reference.equals("#"))
+                        .map(reference -> reference.substring(reference.indexOf('#')))
+                        .toList();
+        add((long) LOOKUP_BYTES * pointers.size() * (resources.size() - 1));
+        pointers.stream()
                 .flatMap(pointer -> resources.stream().map(each -> each.target(pointer)))
                 .filter(target -> !target.isMissingNode())
                 .forEach(this::addTree);
