@@ -20,6 +20,9 @@ import io.ridgeline.it.process.Node;
 import io.ridgeline.it.process.TestEnvironment;
 import io.ridgeline.it.wire.RawHttp2Connection;
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -109,6 +112,10 @@ class IdleClientsIT {
         append("small");
         MethodDescriptor<?, ?> method =
                 EventStoreGrpc.getAppendStreamMethod().toBuilder().setFullMethodName(name).build();
+        // Some calls end after seconds without a request, so lasting ones take most of the memory.
+        for (int i = 0; i < 4_000; i++) {
+            CompletableFuture<?> _ = open(channel, EventStoreGrpc.getAppendStreamMethod());
+        }
         CompletableFuture<Status> refusal = new CompletableFuture<>();
         for (int open = 0; !refusal.isDone(); open += 500) {
             assertThat(open).as("calls").isLessThan(20_000);
@@ -214,6 +221,60 @@ class IdleClientsIT {
         }
 
         assertServesNewClients();
+    }
+
+    /// Such requests took the memory for new connections, so probes failed until they timed out.
+    @Test
+    void appendsWhoseBodiesStallAreRefusedBeforeNewConnections() throws IOException {
+        byte[] head =
+                """
+                POST /v1/streams/stalled HTTP/1.1\r
+                Host: localhost\r
+                Padding: %s\r
+                Content-Type: application/json\r
+                Content-Length: 100\r
+                \r
+                """
+                        .formatted("x".repeat(3_500))
+                        .getBytes(US_ASCII);
+        List<Socket> sockets = new ArrayList<>();
+        try {
+            while (!isAnyRefused(sockets)) {
+                assertThat(sockets.size()).as("requests").isLessThan(9_000);
+                for (int i = 0; i < 100; i++) {
+                    sockets.add(
+                            new Socket(InetAddress.getLoopbackAddress(), node.managementPort()));
+                    sockets.getLast().getOutputStream().write(head);
+                }
+                // A probe is answered, and the node has accepted the connections before its own.
+                eventually().untilAsserted(this::probe);
+            }
+
+            eventually().untilAsserted(() -> append("small"));
+        } finally {
+            for (Socket socket : sockets) {
+                socket.close();
+            }
+        }
+    }
+
+    private void probe() throws IOException {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), node.managementPort())) {
+            socket.setSoTimeout(60_000);
+            socket.getOutputStream()
+                    .write("GET /q/health/live HTTP/1.0\r\n\r\n".getBytes(US_ASCII));
+            assertThat(socket.getInputStream()).asString(US_ASCII).startsWith("HTTP/1.0 200");
+        }
+    }
+
+    private static boolean isAnyRefused(List<Socket> sockets) throws IOException {
+        for (Socket socket : sockets.subList(Math.max(0, sockets.size() - 500), sockets.size())) {
+            InputStream in = socket.getInputStream();
+            if (new String(in.readNBytes(in.available()), US_ASCII).contains("another POST")) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private interface Greeting {

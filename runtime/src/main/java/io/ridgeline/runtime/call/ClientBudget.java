@@ -24,9 +24,11 @@ public final class ClientBudget {
     public enum Kind {
         UPLOAD("large request", 56),
         SUBSCRIPTION("subscription or member", 56),
-        STREAMING_CALL("streaming call", 60),
-        READ("read", 62),
-        CALL("call", 62),
+        STREAMING_CALL("streaming call", 59),
+        READ("read", 61),
+        CALL("call", 61),
+        /// Its body may stall for long, so it must leave room for the connection of a probe.
+        POST("POST request", 62),
         CONNECTION("connection", 63),
         APPEND("append", 64);
 

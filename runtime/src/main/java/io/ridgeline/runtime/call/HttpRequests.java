@@ -33,7 +33,7 @@ public final class HttpRequests {
             try {
                 take(
                         routing,
-                        request.method().equals(HttpMethod.POST) ? Kind.APPEND : Kind.CALL,
+                        request.method().equals(HttpMethod.POST) ? Kind.POST : Kind.CALL,
                         ClientBudget.CALL_BYTES + headBytes);
             } catch (RefusedException e) {
                 routing.put(REFUSAL, e);
