@@ -12,11 +12,9 @@ import io.ridgeline.it.process.TestEnvironment;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Five replicas survive three failures, if there is time to adapt in between.
-@Tag("ci")
 class AdaptiveQuorumIT {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
     private static final int PARTITIONS = 4;
