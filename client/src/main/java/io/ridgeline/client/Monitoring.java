@@ -31,9 +31,9 @@ import java.util.function.BiFunction;
 /// Shows operators the state of a cluster. Needs the role `operator` or `admin`. Thread-safe.
 ///
 /// Each method asks all members at the same time, at the addresses that they advertise, and blocks
-/// for a few seconds at most for those that do not answer. It throws [RidgelineException] if no
-/// node answers, or if access is denied. The results are the messages of `monitoring.proto`, which
-/// documents their fields.
+/// for a few seconds at most for those that do not answer. If all are too slow, it asks again until
+/// the client's timeout. It throws [RidgelineException] if no node answers, or if access is denied.
+/// The results are the messages of `monitoring.proto`, which documents their fields.
 public final class Monitoring {
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
     private static final Duration SLOW_TIMEOUT = Duration.ofSeconds(15);
@@ -170,6 +170,22 @@ public final class Monitoring {
 
     /// @param question gets the name and the address of a member
     private <T> Answers<T> askAll(
+            BiFunction<String, String, CompletableFuture<T>> question,
+            BiConsumer<String, RidgelineException> onFailure) {
+        long startedNanos = System.nanoTime();
+        while (true) {
+            try {
+                return askAllOnce(question, onFailure);
+            } catch (RidgelineException e) {
+                if (e.code() != ErrorCode.TIMEOUT
+                        || System.nanoTime() - startedNanos >= calls.timeout().toNanos()) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private <T> Answers<T> askAllOnce(
             BiFunction<String, String, CompletableFuture<T>> question,
             BiConsumer<String, RidgelineException> onFailure) {
         SortedMap<String, CompletableFuture<T>> asked = new TreeMap<>();

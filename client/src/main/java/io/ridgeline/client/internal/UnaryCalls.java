@@ -48,6 +48,11 @@ public final class UnaryCalls {
         this.shortReads = new ShortReads(loop, options.security());
     }
 
+    /// {@return the time for a call with all its attempts}
+    public Duration timeout() {
+        return options.timeout();
+    }
+
     ShortReads shortReads() {
         return shortReads;
     }
