@@ -76,11 +76,6 @@ public final class ClientBudget {
         share.release(bytes);
     }
 
-    /// {@return whether the part that only appends may take is in use}
-    boolean isUsingReserve() {
-        return share.usedBytes() > limitBytes(Kind.CALL);
-    }
-
     /// {@return the error for a call that did not get its memory}
     Refusal refusal(Kind kind, long bytes) {
         return Refusal.of(

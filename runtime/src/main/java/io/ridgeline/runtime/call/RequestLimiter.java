@@ -76,11 +76,13 @@ public final class RequestLimiter extends ServerStreamTracer.Factory implements 
         }
         Kind kind = kindOf(call.getMethodDescriptor());
         long bytes = ClientBudget.CALL_BYTES + bytesOf(headers);
-        if (!clients.tryTake(kind, bytes)) {
+        // An append in the reserve may be reset, so idle connections give way first.
+        boolean needsReserve = kind == Kind.APPEND && !clients.tryTake(Kind.CALL, bytes);
+        if ((kind != Kind.APPEND || needsReserve) && !clients.tryTake(kind, bytes)) {
             clients.refusal(kind, bytes).end(call::close);
             return new ServerCall.Listener<>() {};
         }
-        tracked.onAdmitted(bytes, kind == Kind.APPEND && clients.isUsingReserve());
+        tracked.onAdmitted(bytes, needsReserve);
         tracked.onMethodKnown(
                 call.getMethodDescriptor().getType().clientSendsOneMessage(),
                 refusal -> refusal.end(call::close));

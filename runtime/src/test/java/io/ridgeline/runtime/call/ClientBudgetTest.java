@@ -45,11 +45,9 @@ class ClientBudgetTest {
         assertThat(fill(Kind.SUBSCRIPTION)).isEqualTo(2_800);
         assertThat(fill(Kind.STREAMING_CALL)).isEqualTo(150);
         assertThat(fill(Kind.READ)).isEqualTo(100);
-        assertThat(budget.isUsingReserve()).isFalse();
         assertThat(fill(Kind.POST)).isEqualTo(50);
         assertThat(fill(Kind.CONNECTION)).isEqualTo(50);
         assertThat(fill(Kind.APPEND)).isEqualTo(50);
-        assertThat(budget.isUsingReserve()).isTrue();
     }
 
     @Test
