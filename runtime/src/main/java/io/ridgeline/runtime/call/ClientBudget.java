@@ -55,6 +55,9 @@ public final class ClientBudget {
         /// {@return whether it has no call, and nothing has arrived since a time}
         boolean isIdleSince(long nanos);
 
+        /// {@return the memory that [#evict] would return}
+        long heldBytes();
+
         /// Returns its memory at once, and begins to close it.
         void evict();
     }
@@ -72,18 +75,23 @@ public final class ClientBudget {
     ///
     /// @return whether there was enough
     public boolean tryTake(Kind kind, long bytes) {
-        while (!share.tryTake(bytes, limitBytes(kind))) {
-            if ((kind == Kind.UPLOAD && exceedsAllConnections(bytes)) || !evictOne()) {
-                return false;
+        if (share.tryTake(bytes, limitBytes(kind))) {
+            return true;
+        } else if (kind == Kind.UPLOAD && exceedsAllConnections(bytes)) {
+            return false;
+        }
+        while (evictOne()) {
+            if (share.tryTake(bytes, limitBytes(kind))) {
+                return true;
             }
         }
-        return true;
+        return false;
     }
 
     /// A request that would be refused anyway must not close every idle connection first.
-    private boolean exceedsAllConnections(long bytes) {
+    private synchronized boolean exceedsAllConnections(long bytes) {
         long missing = share.usedBytes() + bytes - limitBytes(Kind.UPLOAD);
-        return missing > connections() * ClientConnection.CONNECTION_BYTES;
+        return missing > connections.stream().mapToLong(Connection::heldBytes).sum();
     }
 
     /// Returns memory.

@@ -21,7 +21,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
         implements ClientBudget.Connection {
     private static final AttributeKey<ClientConnection> KEY =
             AttributeKey.valueOf(ClientConnection.class.getName());
-    static final long CONNECTION_BYTES = 8 << 10;
+    private static final long CONNECTION_BYTES = 8 << 10;
     private static final long TLS_BYTES = 6 << 10;
 
     /// The part of [#CONNECTION_BYTES] that an HTTP connection has for a request line and headers.
@@ -137,6 +137,11 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
     private void releaseAll() {
         budget.remove(this);
         budget.release(Math.max(0, takenBytes.getAndSet(CLOSED)));
+    }
+
+    @Override
+    public long heldBytes() {
+        return Math.max(0, takenBytes.get());
     }
 
     @Override

@@ -20,6 +20,11 @@ class ClientBudgetTest {
         budget.add(
                 new ClientBudget.Connection() {
                     @Override
+                    public long heldBytes() {
+                        return 700;
+                    }
+
+                    @Override
                     public boolean isIdleSince(long nanos) {
                         return isIdle;
                     }
@@ -65,12 +70,14 @@ class ClientBudgetTest {
     }
 
     @Test
-    void aRequestThatCannotFitClosesNoConnection() {
+    void aRequestClosesConnectionsOnlyIfItThenFits() {
         connect("idle", true);
 
-        assertThat(budget.tryTake(Kind.UPLOAD, 100_000)).isFalse();
-
+        assertThat(budget.tryTake(Kind.UPLOAD, 2_801)).isFalse();
         assertThat(evicted).isEmpty();
+
+        assertThat(budget.tryTake(Kind.UPLOAD, 2_800)).isTrue();
+        assertThat(evicted).containsExactly("idle");
     }
 
     @Test
