@@ -260,6 +260,18 @@ public final class ClusterMap {
         return coordinators[indexOfSlot[slot]];
     }
 
+    /// {@return the node that coordinates more than half of the partitions; null if none is known
+    /// to}
+    @Nullable Node mainCoordinator() {
+        Map<Node, Integer> counts = new HashMap<>();
+        for (Node node : coordinators) {
+            if (node != null && 2 * counts.merge(node, 1, Integer::sum) > coordinators.length) {
+                return node;
+            }
+        }
+        return null;
+    }
+
     /// {@return whether the nodes that hold each partition are known}
     boolean hasReplicas() {
         return !replicas.isEmpty();

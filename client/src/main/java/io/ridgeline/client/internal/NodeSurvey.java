@@ -81,7 +81,7 @@ final class NodeSurvey {
             List<Node> witnesses = witnessesOf(node);
             witnesses.forEach(witness -> historyOf(witness).watch());
             if (history.saysSick() && witnesses.stream().anyMatch(it -> historyOf(it).isWell())) {
-                shun(node, "its host is sick");
+                shun(node, "it is sick, behind or stopping");
             } else if (history.isOftenLate()
                     && witnesses.stream().anyMatch(it -> historyOf(it).isPunctual())) {
                 history.doubt();

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -23,6 +24,7 @@ public final class Nodes {
     private static final int COUNT_MAX = 256;
 
     private static final int FAILURES_BEFORE_LAST_RESORT = 4;
+    private static final long IN_ORDER_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private static final System.Logger LOG = System.getLogger(Nodes.class.getName());
 
@@ -37,6 +39,7 @@ public final class Nodes {
 
     private volatile ClusterMap map = ClusterMap.UNKNOWN;
     private volatile int preferred;
+    private volatile long inOrderUntilNanos = System.nanoTime();
     private volatile boolean closed;
 
     public Nodes(List<String> addresses, Function<String, Node> factory) {
@@ -146,9 +149,28 @@ public final class Nodes {
         int place = preferred;
         Node node = first(nodes, place, failures, each -> each.isUsable(nowNanos));
         if (node != null && node != nodes.get(place)) {
-            preferred = nodes.indexOf(node);
+            return prefer(node, nodes.get(place), nowNanos);
         }
         return node;
+    }
+
+    /// Replaces the preferred node with the main coordinator, which forwards nothing, and is not
+    /// the node that has just been restarted. After that the order decides for a while, so that a
+    /// request that keeps failing reaches all nodes.
+    ///
+    /// @param next the next node in the order
+    private Node prefer(Node next, Node left, long nowNanos) {
+        Node coordinator = nowNanos - inOrderUntilNanos < 0 ? null : map.mainCoordinator();
+        Node chosen = next;
+        if (coordinator != null
+                && coordinator != left
+                && !coordinator.isShunned()
+                && coordinator.isUsable(nowNanos)) {
+            chosen = coordinator;
+            inOrderUntilNanos = nowNanos + IN_ORDER_NANOS;
+        }
+        preferred = nodes.indexOf(chosen);
+        return chosen;
     }
 
     /// Prefers another node for the next requests, because this one answered but cannot serve.
@@ -156,7 +178,7 @@ public final class Nodes {
         node.suspect();
         int place = nodes.indexOf(node);
         if (place == preferred) {
-            preferred = (place + 1) % nodes.size();
+            prefer(nodes.get((place + 1) % nodes.size()), node, System.nanoTime());
         }
     }
 
