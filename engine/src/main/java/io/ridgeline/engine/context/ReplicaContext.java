@@ -80,6 +80,9 @@ public interface ReplicaContext {
     /// gathered.
     void touch();
 
+    /// Counts an entry that was appended to the log as load on the disk (U3).
+    void onAppended(int bytes);
+
     /// Calls the replica after the next sync.
     void awaitSync();
 

@@ -159,6 +159,7 @@ public final class ReplicaLog {
         lastEpoch = entry.epoch();
         nextSequence += entry.eventCount();
         tail.add(nextSequence);
+        context.onAppended(entry.lengthBytes());
         if (isSequenceUnsure && entry.hasEvents()) {
             countEvents();
         }

@@ -176,6 +176,11 @@ final class HostedReplica implements ReplicaHost {
     }
 
     @Override
+    public void onAppended(int bytes) {
+        lifecycle.onAppended(bytes);
+    }
+
+    @Override
     public void awaitSync() {
         scheduler.awaitSync(this);
     }

@@ -31,6 +31,8 @@ final class ReplicaLifecycle {
     /// The disk space for the outcomes of prepared transactions.
     private long reservedDiskBytes;
 
+    private long appendedBytes;
+
     private boolean isStarted;
     private boolean stopping;
     private boolean failed;
@@ -151,6 +153,16 @@ final class ReplicaLifecycle {
 
     void reserveDisk(long bytes) {
         reservedDiskBytes += bytes;
+    }
+
+    void onAppended(int bytes) {
+        appendedBytes += bytes;
+    }
+
+    long takeAppendedBytes() {
+        long taken = appendedBytes;
+        appendedBytes = 0;
+        return taken;
     }
 
     // ---- the end ----

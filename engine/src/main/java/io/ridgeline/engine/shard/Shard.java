@@ -543,6 +543,13 @@ public final class Shard {
         return replicas.opened().stream().anyMatch(replica -> replica.role().isBehind());
     }
 
+    /// {@return the size of the entries that were appended since the last call} The size of the
+    /// inputs would not do: entries are sent again and again to a replica with a slow disk, and
+    /// would excuse its slowness (U3).
+    public long takeAppendedBytes() {
+        return lifecycle.takeAppendedBytes();
+    }
+
     /// {@return whether the disk has hardly any space for new events}
     public boolean isDiskFull() {
         return lifecycle.appendBytesFree() < FULL_DISK_BYTES;

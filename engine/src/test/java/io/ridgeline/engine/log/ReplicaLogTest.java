@@ -45,8 +45,9 @@ class ReplicaLogTest {
     private static final NodeId B = new NodeId("b");
 
     private final MemoryBucket bucket = new MemoryBucket(1);
+    private final NodeA node = new NodeA();
     private final ReplicaLog log =
-            new ReplicaLog(new NodeA(), new Placement(List.of(A), true), bucket.open(P));
+            new ReplicaLog(node, new Placement(List.of(A), true), bucket.open(P));
     private final Member self = new Member(A, log.storageId());
     private final Member other = new Member(B, new UUID(0, 0xB));
 
@@ -132,6 +133,16 @@ class ReplicaLogTest {
     }
 
     @Test
+    void anEntryThatArrivesAgainIsNoLoadOnTheDisk() {
+        Entry entry = configuration(1, 1, self, other);
+
+        log.apply(LogPosition.NONE, List.of(entry), 1);
+        log.apply(LogPosition.NONE, List.of(entry), 1);
+
+        assertThat(node.appendedBytes).isEqualTo(entry.lengthBytes());
+    }
+
+    @Test
     void aFormattedLogIsNotNamed() {
         log.replicas().place(List.of(A, B));
         log.append(configuration(1, 1, self, other));
@@ -144,6 +155,7 @@ class ReplicaLogTest {
     /// The context of node `a`, which ignores all effects.
     private static final class NodeA implements ReplicaContext {
         private final NodeClock clock = new HybridClock(0, () -> 0, () -> 0);
+        private int appendedBytes;
 
         @Override
         public NodeClock clock() {
@@ -218,6 +230,11 @@ class ReplicaLogTest {
 
         @Override
         public void touch() {}
+
+        @Override
+        public void onAppended(int bytes) {
+            appendedBytes += bytes;
+        }
 
         @Override
         public void awaitSync() {}

@@ -471,7 +471,7 @@ public final class ShardLoop implements Ports {
             if (!partitions.hasNewChild()) {
                 runAll(answers);
             }
-            activity.addDiskBytes(bytes);
+            activity.addDiskBytes(shard.takeAppendedBytes());
             sync(appends);
             maintenanceDue = true;
         }
