@@ -16,6 +16,8 @@ public record Diagnosis(HostState state, long nanos, long peerNanos, List<NodeId
 
     static final Diagnosis FULL_DISK = new Diagnosis(HostState.FULL_DISK, 0, 0, List.of());
 
+    static final Diagnosis STOPPING = new Diagnosis(HostState.STOPPING, 0, 0, List.of());
+
     public Diagnosis {
         peers = List.copyOf(peers);
     }

@@ -9,6 +9,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Judges the health of this host, and learns that of the others. Deterministic, and not
@@ -35,6 +36,7 @@ public final class HostMonitor {
     private Diagnosis diagnosis = Diagnosis.WELL;
     private boolean isDiskFull;
     private boolean isBehind;
+    private boolean isStopping;
     private int behindTicks;
     private long dueAt;
 
@@ -97,6 +99,11 @@ public final class HostMonitor {
         isDiskFull = value;
     }
 
+    /// The node is about to stop (U11).
+    public void onStopping() {
+        isStopping = true;
+    }
+
     /// Reviews the diagnosis.
     ///
     /// @param peers the other members that understand probes
@@ -113,7 +120,11 @@ public final class HostMonitor {
         Diagnosis symptom = symptoms.find(isDiskFull, syncs.mean(nowNanos), load, nowNanos);
         Diagnosis found = hysteresis.update(symptom, nowNanos);
         behindTicks = isBehind ? BEHIND_HOLD_TICKS : Math.max(0, behindTicks - 1);
-        diagnosis = found.isWell() && behindTicks > 0 ? Diagnosis.BEHIND : found;
+        if (isStopping) {
+            diagnosis = Diagnosis.STOPPING;
+        } else {
+            diagnosis = found.isWell() && behindTicks > 0 ? Diagnosis.BEHIND : found;
+        }
         return probe(sentAt, nowNanos);
     }
 
@@ -145,12 +156,28 @@ public final class HostMonitor {
 
     /// {@return the nodes that should not coordinate, this one included}
     public SortedSet<NodeId> sickNodes() {
-        SortedSet<NodeId> sick =
-                new TreeSet<>(symptoms.reports(peer -> peer.state().isSick()).keySet());
-        if (diagnosis.state().isSick()) {
-            sick.add(self);
+        return nodes(HostState::handsOver);
+    }
+
+    /// {@return the nodes that are about to stop, this one included}
+    public SortedSet<NodeId> stoppingNodes() {
+        return nodes(state -> state == HostState.STOPPING);
+    }
+
+    /// {@return the nodes that are well and answer, this one included}
+    public SortedSet<NodeId> wellNodes() {
+        SortedSet<NodeId> well = nodes(state -> state == HostState.WELL);
+        well.removeIf(node -> !reaches(node));
+        return well;
+    }
+
+    private SortedSet<NodeId> nodes(Predicate<HostState> wanted) {
+        SortedSet<NodeId> found =
+                new TreeSet<>(symptoms.reports(peer -> wanted.test(peer.state())).keySet());
+        if (wanted.test(diagnosis.state())) {
+            found.add(self);
         }
-        return sick;
+        return found;
     }
 
     /// {@return the peers whose disk has no space for new events}

@@ -13,7 +13,9 @@ public enum HostState {
     /// It is well, but a replica on it is far behind, so its readers would wait.
     BEHIND(4),
     /// Its disk has no space for new events.
-    FULL_DISK(5);
+    FULL_DISK(5),
+    /// Its node is about to stop, and gives its work away first.
+    STOPPING(6);
 
     private final int code;
 
@@ -21,9 +23,14 @@ public enum HostState {
         this.code = code;
     }
 
-    /// {@return whether the node should leave coordinating to others}
+    /// {@return whether the host needs repair}
     public boolean isSick() {
-        return this != WELL && this != BEHIND;
+        return this != WELL && this != BEHIND && this != STOPPING;
+    }
+
+    /// {@return whether the node should leave coordinating to others}
+    public boolean handsOver() {
+        return isSick() || this == STOPPING;
     }
 
     int code() {

@@ -1,5 +1,6 @@
 package io.ridgeline.kurrentdb;
 
+import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServerCall;
@@ -13,6 +14,7 @@ import io.ridgeline.kurrentdb.call.FrontCall;
 import io.ridgeline.kurrentdb.call.KurrentMethod;
 import io.ridgeline.kurrentdb.call.RequestHandler;
 import io.ridgeline.kurrentdb.discovery.Gossip;
+import io.ridgeline.kurrentdb.discovery.Redirects;
 import io.ridgeline.kurrentdb.discovery.ServerFeatures;
 import io.ridgeline.kurrentdb.persistent.SubscriptionCommands;
 import io.ridgeline.kurrentdb.persistent.SubscriptionConsumer;
@@ -38,10 +40,12 @@ import java.util.function.Consumer;
 final class KurrentDbFront implements ServerBuilderCustomizer<VertxServerBuilder> {
     private final Node node;
     private final Stores stores;
+    private final Redirects redirects;
 
     KurrentDbFront(Node node, Stores stores) {
         this.stores = stores;
         this.node = node;
+        redirects = new Redirects(node);
     }
 
     @Override
@@ -57,13 +61,7 @@ final class KurrentDbFront implements ServerBuilderCustomizer<VertxServerBuilder
                                                     () -> RequestTypes.of(each)))
                                     .build(),
                             isEnabled
-                                    ? (call, headers) ->
-                                            FrontCall.start(
-                                                    call,
-                                                    headers,
-                                                    node,
-                                                    stores,
-                                                    front -> handlerOf(each, front))
+                                    ? (call, headers) -> start(each, call, headers)
                                     : refusing(
                                             "this node does not serve clients of KurrentDB: ridgeline.kurrentdb.enabled is false"));
         }
@@ -76,6 +74,7 @@ final class KurrentDbFront implements ServerBuilderCustomizer<VertxServerBuilder
             }
         }
         services.values().forEach(service -> server.addService(service.build()));
+        server.addTransportFilter(redirects);
         server.intercept(new ErrorTrailers(Set.copyOf(services.keySet())));
     }
 
@@ -84,6 +83,15 @@ final class KurrentDbFront implements ServerBuilderCustomizer<VertxServerBuilder
     @Override
     public int priority() {
         return 1;
+    }
+
+    private ServerCall.Listener<byte[]> start(
+            KurrentMethod method, ServerCall<byte[], EncodedMessage> call, Metadata headers) {
+        boolean isDiscovery =
+                method == KurrentMethod.GOSSIP || method == KurrentMethod.GET_SUPPORTED_METHODS;
+        return !isDiscovery && redirects.refuse(call, headers)
+                ? new ServerCall.Listener<>() {}
+                : FrontCall.start(call, headers, node, stores, front -> handlerOf(method, front));
     }
 
     private RequestHandler handlerOf(KurrentMethod method, FrontCall call) {

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kurrent.dbclient.KurrentDBClient;
 import io.kurrent.dbclient.KurrentDBConnectionString;
+import io.kurrent.dbclient.NotLeaderException;
+import io.kurrent.dbclient.ReadAllOptions;
 import io.kurrent.dbclient.Subscription;
 import io.kurrent.dbclient.SubscriptionListener;
 import io.kurrent.dbclient.proto.gossip.GossipGrpc;
@@ -24,6 +26,7 @@ import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterAll;
@@ -32,8 +35,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Makes the coordinator of three nodes sick, while a client writes. Each test has a node of its
-/// own for that, and n3 has the automatic handover turned off.
+/// Makes the coordinator of three nodes sick, or restarts it, while a client writes. Each sickness
+/// has a node of its own, and n3 has the automatic handover turned off.
 class SickHostIT {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
     private static final Duration SLOW_SYNC = Duration.ofMillis(400);
@@ -106,6 +109,27 @@ class SickHostIT {
         return RestAssured.get("http://127.0.0.1:" + port + "/q/health/group/traffic").statusCode();
     }
 
+    private static KurrentDBClient foreignClient(int node) {
+        return KurrentDBClient.create(
+                KurrentDBConnectionString.parseOrThrow(
+                        "kurrentdb://127.0.0.1:"
+                                + cluster.node(node).port()
+                                + "?tls=false&gossipTimeout=60000"));
+    }
+
+    /// {@return the port of the node to which the client was sent; 0 if it was served}
+    private static int readAt(KurrentDBClient foreign) {
+        try {
+            foreign.readAll(ReadAllOptions.get().maxCount(1)).join();
+            return 0;
+        } catch (CompletionException e) {
+            if (e.getCause() instanceof NotLeaderException redirect) {
+                return redirect.getLeaderEndpoint().getPort();
+            }
+            throw e;
+        }
+    }
+
     @Test
     void aHostWithASlowDiskLosesItsPartitionsAndItsCallersUntilItIsWell() {
         coordinateOn(1);
@@ -124,12 +148,7 @@ class SickHostIT {
                 CompletableFuture.runAsync(
                         () -> frames.forEachRemaining(_ -> {}), Thread::startVirtualThread);
 
-        KurrentDBClient foreign =
-                KurrentDBClient.create(
-                        KurrentDBConnectionString.parseOrThrow(
-                                "kurrentdb://127.0.0.1:"
-                                        + cluster.node(1).port()
-                                        + "?tls=false&gossipTimeout=60000"));
+        KurrentDBClient foreign = foreignClient(1);
         CompletableFuture<Throwable> dropped = new CompletableFuture<>();
         foreign.subscribeToAll(
                         new SubscriptionListener() {
@@ -147,7 +166,12 @@ class SickHostIT {
                     .withThrowableThat()
                     .withMessageContainingAll("UNAVAILABLE", "node n1 is not well");
             assertThat(dropped).succeedsWithin(PATIENCE).asString().contains("UNAVAILABLE");
+            assertThat(readAt(foreign)).isIn(cluster.node(2).port(), cluster.node(3).port());
+            assertThat(readAt(foreign)).isZero();
             foreign.shutdown().join();
+            KurrentDBClient insisting = foreignClient(1);
+            assertThat(readAt(insisting)).as("a client that knows no other node").isZero();
+            insisting.shutdown().join();
             eventually(() -> {
                 assertThat(cluster.numbers())
                         .map(SickHostIT::trafficProbe)
@@ -176,6 +200,21 @@ class SickHostIT {
         } finally {
             network.heal();
         }
+    }
+
+    @Test
+    @Tag("ci")
+    void aNodeHandsOverBeforeItStopsDespiteTheKeyAndIsReadyOnceItIsLevel() {
+        coordinateOn(3);
+
+        assertThat(cluster.terminate(3).exit()).isZero();
+
+        assertThat(cluster.coordinators(1).values()).isSubsetOf(1, 2);
+        load.awaitMore(50);
+        ClusterLoad.Acknowledged missed = load.events().getLast();
+        cluster.restart(3);
+        assertThat(cluster.status(3).getPartitions(missed.partition()).getWatermark())
+                .isGreaterThanOrEqualTo(missed.sequence());
     }
 
     @Test

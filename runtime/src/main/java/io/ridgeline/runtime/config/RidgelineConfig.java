@@ -87,7 +87,8 @@ public interface RidgelineConfig {
     @WithDefault("auto")
     String buckets();
 
-    /// The time for a node to finish the requests in progress when it stops.
+    /// The time for a node to hand its partitions over and finish the requests in progress when it
+    /// stops.
     @WithDefault("10s")
     Duration stopGrace();
 

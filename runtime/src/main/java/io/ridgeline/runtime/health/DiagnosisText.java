@@ -26,6 +26,7 @@ public final class DiagnosisText {
             case CUT_OFF -> "it gets no answer from " + peers;
             case FULL_DISK -> "its disk is full";
             case BEHIND -> "its replicas are catching up";
+            case STOPPING -> "it is stopping";
         };
     }
 }

@@ -40,6 +40,8 @@ public final class HostHealth {
 
     private volatile Verdict verdict = new Verdict(Diagnosis.WELL, Set.of(), Set.of(), Set.of());
 
+    private volatile long avoidedSinceNanos;
+
     /// @param sick the nodes that should not coordinate
     /// @param avoided the nodes that callers should leave
     /// @param full the peers without space for new events
@@ -106,6 +108,23 @@ public final class HostHealth {
         }
     }
 
+    /// Has the partitions moved to well nodes, and tells peers and callers that this one is about
+    /// to stop. Long calls go on until the caller of this method ends them.
+    public void onStopping() {
+        synchronized (monitor) {
+            monitor.onStopping();
+        }
+    }
+
+    /// {@return the other nodes that could take this one's work}
+    public Set<NodeId> wellPeers() {
+        synchronized (monitor) {
+            Set<NodeId> well = monitor.wellNodes();
+            well.remove(context.self());
+            return well;
+        }
+    }
+
     private void review(List<ShardLoop> loops, List<NodeId> peers, LoadMeter meter) {
         HostLoad load = meter.load(System.nanoTime());
         HealthMessage probe;
@@ -120,8 +139,8 @@ public final class HostHealth {
             next =
                     new Verdict(
                             monitor.diagnosis(),
-                            acts ? monitor.sickNodes() : Set.of(),
-                            acts ? avoided() : Set.of(),
+                            acts ? monitor.sickNodes() : monitor.stoppingNodes(),
+                            acts ? avoided() : monitor.stoppingNodes(),
                             monitor.fullPeers());
         }
         peers.forEach(peer -> send(peer, probe));
@@ -147,6 +166,10 @@ public final class HostHealth {
 
     private void apply(Verdict next, List<ShardLoop> loops) {
         Verdict last = verdict;
+        boolean hasBecomeAvoided = next.avoided().contains(context.self()) && !isAvoided();
+        if (hasBecomeAvoided) {
+            avoidedSinceNanos = System.nanoTime();
+        }
         verdict = next;
         if (!next.sick().equals(last.sick())) {
             loops.forEach(loop -> loop.submit((shard, now) -> shard.onSickNodes(next.sick(), now)));
@@ -155,6 +178,9 @@ public final class HostHealth {
             loops.forEach(loop -> loop.submit((shard, _) -> shard.onFullPeers(next.full())));
         }
 
+        if (next.diagnosis().state() == HostState.STOPPING) {
+            return;
+        }
         boolean isSick = next.diagnosis().state().isSick();
         if (isSick && !last.diagnosis().state().isSick()) {
             LOG.warnf(
@@ -163,7 +189,7 @@ public final class HostHealth {
         } else if (!isSick && last.diagnosis().state().isSick()) {
             LOG.info("this host is well again");
         }
-        if (isAvoided() && !last.avoided().contains(context.self())) {
+        if (hasBecomeAvoided) {
             // Later calls are served: their clients may know no other node.
             endLongCalls.accept(
                     Refusal.unfit(context.self(), DiagnosisText.evidence(next.diagnosis())));
@@ -183,6 +209,11 @@ public final class HostHealth {
     /// {@return whether callers are better served by another node than by this one}
     public boolean isAvoided() {
         return isAvoided(context.self());
+    }
+
+    /// {@return the time of [System#nanoTime] at which [#isAvoided()] last became true}
+    public long avoidedSinceNanos() {
+        return avoidedSinceNanos;
     }
 
     /// {@return whether callers should avoid a node, which may be this one}

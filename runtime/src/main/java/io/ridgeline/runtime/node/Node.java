@@ -12,7 +12,6 @@ import io.ridgeline.runtime.provider.ProviderException;
 import io.ridgeline.runtime.provider.ProviderKind;
 import io.ridgeline.runtime.refusal.Addresses;
 import io.ridgeline.runtime.refusal.Require;
-import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.shard.PartitionTable;
 import io.ridgeline.runtime.shard.ShardLoopListener;
 import io.ridgeline.runtime.thread.Threads;
@@ -25,6 +24,7 @@ import io.ridgeline.spi.topology.Member;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
@@ -42,11 +42,6 @@ import org.jspecify.annotations.Nullable;
 public final class Node {
     private static final Logger LOG = Logger.getLogger(Node.class);
 
-    /// How long readiness waits for coordinators. After that, partitions that can serve `LOCAL`
-    /// reads are good enough: a rolling start brings up the next node only once this one is ready,
-    /// and the coordinator may need that node.
-    private static final long COORDINATOR_WAIT_NANOS = TimeUnit.SECONDS.toNanos(15);
-
     private final NodeContext context;
     private final NodeConfiguration configuration;
     private final AccessControl access;
@@ -55,7 +50,8 @@ public final class Node {
     private volatile @Nullable RunningNode running;
     private volatile @Nullable DelegatedLogins delegatedLogins;
     private volatile boolean hasBeenReady;
-    private long startedNanos;
+    private volatile @Nullable Readiness readiness;
+    private volatile boolean isStopping;
     private volatile boolean failed;
 
     /// Set when the record of the cluster takes long to arrive. The start then continues in the
@@ -165,28 +161,17 @@ public final class Node {
 
     /// {@return whether load balancers should send clients here}
     ///
-    /// True once every partition with a replica here, other than a learner, has a known
-    /// coordinator; or, after a while without one, once those partitions can serve `LOCAL` reads.
-    /// It then stays true until the node stops, even during a failover, when clients would not be
-    /// served sooner elsewhere.
+    /// It waits for [Readiness], and then stays true until the node stops, even during a failover,
+    /// when clients would not be served sooner elsewhere.
     public boolean isReady() {
         if (isStopping() || failed) {
             return false;
         }
         if (!hasBeenReady) {
-            RunningNode now = running;
-            hasBeenReady = now == null ? isWaitingForFounders : hasCoordinators(now);
+            Readiness now = readiness;
+            hasBeenReady = now == null ? isWaitingForFounders : now.isReached();
         }
         return hasBeenReady;
-    }
-
-    private boolean hasCoordinators(RunningNode now) {
-        boolean mustHaveCoordinator = System.nanoTime() - startedNanos < COORDINATOR_WAIT_NANOS;
-        return now.partitions().all().stream()
-                .filter(Partition::servesReads)
-                .map(Partition::published)
-                .allMatch(state ->
-                        state.coordinator() != null || (!mustHaveCoordinator && state.readable()));
     }
 
     /// {@return whether the node has recovered its data, or has none and waits for the other
@@ -197,7 +182,7 @@ public final class Node {
 
     /// {@return whether [#stop] was called}
     public boolean isStopping() {
-        return context.isStopping();
+        return isStopping;
     }
 
     /// {@return whether all loops work; if not, only a restart helps}
@@ -317,12 +302,13 @@ public final class Node {
                                 started.members().stream()
                                         .anyMatch(each -> each.identity().equals(identity)),
                         InstantSource.system());
-        startedNanos = System.nanoTime();
+        long startedNanos = System.nanoTime();
         Consumer<RuntimeException> action;
         synchronized (this) {
             running = started;
             action = onFailure;
         }
+        readiness = new Readiness(started.partitions());
         started.onRejected(action::accept);
         features.schemas().start();
         features.groups().start();
@@ -340,20 +326,28 @@ public final class Node {
                 TimeUnit.NANOSECONDS.toMillis(startedNanos - startNanos));
     }
 
-    /// Finishes the writes in progress within the configured grace period, makes them durable, and
-    /// closes everything. Idempotent.
+    /// Moves the work to other nodes and finishes the writes in progress, within the configured
+    /// grace period. Then it closes everything. Idempotent.
     public void stop() {
         if (isStopping()) {
             return;
         }
+        isStopping = true;
+        Duration grace = configuration.values().stopGrace();
+        long startNanos = System.nanoTime();
+        RunningNode now = running;
+        if (now != null && !failed && isAlive()) {
+            new Departure(now, features.health()).await(grace.dividedBy(2));
+        }
+        Duration graceLeft = grace.minusNanos(System.nanoTime() - startNanos);
         features.stop();
         interruptStart();
-        RunningNode now = running;
+        now = running;
         if (now == null) {
             context.threads().stopPools();
             return;
         }
-        boolean ended = now.stopLoops(configuration.values().stopGrace());
+        boolean ended = now.stopLoops(graceLeft);
         context.threads().stopPools();
         now.close();
         LOG.infof(

@@ -43,6 +43,11 @@ public final class SimHealth {
         load = measured;
     }
 
+    /// Announces that the node is about to stop.
+    public void onStopping() {
+        monitor.onStopping();
+    }
+
     /// {@return the diagnosis}
     public HostState state() {
         return monitor.diagnosis().state();

@@ -72,7 +72,12 @@ final class HealthScenarios {
                 of(
                         "U10: the disks of both followers are full",
                         HealthScenarios::twoFullDisks,
-                        "FULL_QUORUM_REFUSES"));
+                        "FULL_QUORUM_REFUSES"),
+                of(
+                        "U11: a rolling restart",
+                        HealthScenarios::rollingRestart,
+                        "STOPPING_HANDS_OVER"),
+                of("U11: all nodes stop at once", HealthScenarios::allStop));
     }
 
     private static Scenario of(String name, Consumer<ScenarioDriver> script, String... mutants) {
@@ -137,6 +142,32 @@ final class HealthScenarios {
         driver.start(driver.node(1));
         writer.run(10);
         writer.requireCalm();
+    }
+
+    private static void rollingRestart(ScenarioDriver driver) {
+        SteadyWriter writer = new SteadyWriter(driver);
+        for (SimNode node : driver.cluster().nodes()) {
+            health(node).onStopping();
+            writer.run(1);
+            ScenarioDriver.require(
+                    !driver.coordinates(node) && health(node).isAvoided(),
+                    "a node that stops gives its work away first",
+                    node.id() + " keeps some");
+            driver.crash(node);
+            writer.run(3);
+            driver.start(node);
+            writer.run(3);
+        }
+        writer.requireSick();
+        writer.requireHandovers(3, 3);
+        writer.requireLateAppends(3);
+    }
+
+    private static void allStop(ScenarioDriver driver) {
+        SteadyWriter writer = new SteadyWriter(driver);
+        driver.cluster().nodes().forEach(node -> health(node).onStopping());
+        writer.run(5);
+        writer.requireHandovers(0, 1);
     }
 
     /// The coordinator feeds a replica that catches up, and then is short of processors.

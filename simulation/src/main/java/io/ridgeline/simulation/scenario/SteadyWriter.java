@@ -66,8 +66,12 @@ final class SteadyWriter {
         run(10, fault);
         lateAppends = 0;
         run(40, fault);
+        requireLateAppends(0);
+    }
+
+    void requireLateAppends(int max) {
         ScenarioDriver.require(
-                lateAppends == 0, "one sick host slows no append", lateAppends + " were late");
+                lateAppends <= max, "one sick host slows no append", lateAppends + " were late");
     }
 
     void requireHandovers(int min, int max) {

@@ -262,7 +262,7 @@ public final class FrontCall {
     }
 
     boolean isNodeStopping() {
-        return node.isStopping();
+        return node.features().context().isStopping();
     }
 
     // Requests.

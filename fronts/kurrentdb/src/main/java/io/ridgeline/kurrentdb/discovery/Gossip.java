@@ -82,7 +82,7 @@ public final class Gossip {
     }
 
     /// {@return the leader; null if this node has no way to write, but others may have}
-    private static @Nullable NodeId leaderOf(RunningNode running, HostHealth health) {
+    static @Nullable NodeId leaderOf(RunningNode running, HostHealth health) {
         NodeId self = running.self().node();
         Set<NodeId> reachable =
                 running.reachableMembers().stream().map(Member::node).collect(Collectors.toSet());
@@ -124,7 +124,7 @@ public final class Gossip {
     }
 
     /// {@return the parts of HOST:PORT; null if the address is incomplete}
-    private static @Nullable EndPoint endPointOf(String address) {
+    static @Nullable EndPoint endPointOf(String address) {
         int colon = address.lastIndexOf(':');
         String port = address.substring(colon + 1);
         return colon > 0 && port.matches("\\d{1,5}")

@@ -1,0 +1,92 @@
+package io.ridgeline.kurrentdb.discovery;
+
+import io.grpc.Attributes;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerTransportFilter;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.kurrent.dbclient.proto.gossip.GossipOuterClass.EndPoint;
+import io.ridgeline.engine.health.HostState;
+import io.ridgeline.kurrentdb.call.ClientErrors;
+import io.ridgeline.runtime.context.RunningNode;
+import io.ridgeline.runtime.health.DiagnosisText;
+import io.ridgeline.runtime.health.HostHealth;
+import io.ridgeline.runtime.node.Node;
+import io.ridgeline.spi.NodeId;
+import java.util.EnumSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+
+/// Sends clients from a node that is slow or about to stop to the leader that [Gossip] names. They
+/// would stay for as long as their calls succeed, and some even after that.
+///
+/// Only one call of each connection is refused, and none of a connection that was opened after the
+/// node had begun to send callers away. A client that cannot follow is therefore still served.
+public final class Redirects extends ServerTransportFilter {
+    /// The time at which the connection was opened or last redirected.
+    private static final Attributes.Key<AtomicLong> CHOSEN_AT = Attributes.Key.create("chosen-at");
+
+    private static final Metadata.Key<String> REQUIRES_LEADER =
+            Metadata.Key.of("requires-leader", Metadata.ASCII_STRING_MARSHALLER);
+
+    /// In the other states, a call is either as fast as elsewhere, or fails by itself.
+    private static final Set<HostState> STATES =
+            EnumSet.of(HostState.SLOW_DISK, HostState.UNRESPONSIVE, HostState.STOPPING);
+
+    private final Node node;
+
+    public Redirects(Node node) {
+        this.node = node;
+    }
+
+    @Override
+    public Attributes transportReady(Attributes connection) {
+        return connection.toBuilder().set(CHOSEN_AT, new AtomicLong(System.nanoTime())).build();
+    }
+
+    /// Ends a new call with `not-leader` if its client asks for the leader, and can move. A client
+    /// that has not used the advertised address is behind a proxy, and cannot.
+    ///
+    /// @return whether the call has ended
+    public boolean refuse(ServerCall<?, ?> call, Metadata headers) {
+        HostHealth health = node.features().health();
+        RunningNode running = node.running();
+        if (!STATES.contains(health.diagnosis().state())
+                || !health.isAvoided()
+                || running == null
+                || !"true".equalsIgnoreCase(headers.get(REQUIRES_LEADER))) {
+            return false;
+        }
+        NodeId self = running.self().node();
+        NodeId leader = Gossip.leaderOf(running, health);
+        EndPoint target =
+                leader == null || leader.equals(self)
+                        ? null
+                        : Gossip.endPointOf(running.clientAddress(leader));
+        AtomicLong chosenAt = Objects.requireNonNull(call.getAttributes().get(CHOSEN_AT));
+        if (target == null
+                || !running.clientAddress(self).equals(call.getAuthority())
+                || chosenAt.getAndSet(System.nanoTime()) - health.avoidedSinceNanos() >= 0) {
+            return false;
+        }
+        StatusRuntimeException error =
+                ClientErrors.of(
+                        Status.UNAVAILABLE.withDescription(
+                                "node %s sends its callers away, because %s; nothing was written; continue at node %s"
+                                        .formatted(
+                                                self,
+                                                DiagnosisText.evidence(health.diagnosis()),
+                                                leader)),
+                        "not-leader",
+                        Map.of(
+                                "leader-endpoint-host",
+                                target.getAddress(),
+                                "leader-endpoint-port",
+                                Integer.toString(target.getPort())));
+        call.close(error.getStatus(), Objects.requireNonNull(error.getTrailers()));
+        return true;
+    }
+}
