@@ -21,9 +21,9 @@ final class Applications {
 
     private Applications() {}
 
-    /// Starts 200 commands a second with the Java client, and a group that handles their events.
-    static SteadyLoad startJava(RidgelineClient client) {
-        SteadyLoad load = new SteadyLoad(200);
+    /// Starts commands with the Java client, and a group that handles their events.
+    static SteadyLoad startJava(RidgelineClient client, int perSecond) {
+        SteadyLoad load = new SteadyLoad(perSecond);
         var _ =
                 client.group("projection")
                         .streamPrefix("java-")
@@ -48,8 +48,8 @@ final class Applications {
         return load;
     }
 
-    /// Starts 20 commands a second with KurrentDB's client, which repeats nothing by itself.
-    static SteadyLoad startKurrentDb(Hosts hosts) {
+    /// Starts commands with KurrentDB's client, which repeats nothing by itself.
+    static SteadyLoad startKurrentDb(Hosts hosts, int perSecond) {
         KurrentDBClient client =
                 KurrentDBClient.create(
                         KurrentDBConnectionString.parseOrThrow(
@@ -58,7 +58,7 @@ final class Applications {
                                                 hosts.token(),
                                                 Hosts.servers(),
                                                 hosts.authority())));
-        SteadyLoad load = new SteadyLoad(20);
+        SteadyLoad load = new SteadyLoad(perSecond);
         load.start(number -> {
             String stream = "kurrentdb-" + number % STREAMS;
             byte[] data = Integer.toString(number).getBytes(StandardCharsets.UTF_8);

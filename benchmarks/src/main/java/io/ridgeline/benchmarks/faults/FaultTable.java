@@ -33,6 +33,9 @@ public final class FaultTable implements Callable<Integer> {
 
     private static final long SECOND = 1_000_000_000;
 
+    /// The latencies of two hours must fit into the heap.
+    private static final int RATE_MAX = 5_000;
+
     @Option(names = "--checkout", required = true, hidden = true)
     private Path checkout = Path.of("");
 
@@ -41,6 +44,12 @@ public final class FaultTable implements Callable<Integer> {
 
     @Option(names = "--round-trip", paramLabel = "MILLIS", description = "between two hosts")
     private int roundTripMillis = 0;
+
+    @Option(
+            names = "--rate",
+            description =
+                    "commands a second of the Java client (${DEFAULT-VALUE}); KurrentDB's runs a tenth as many")
+    private int rate = 200;
 
     @Option(names = "--seconds", description = "of each fault (${DEFAULT-VALUE})")
     private int seconds = 30;
@@ -77,13 +86,17 @@ public final class FaultTable implements Callable<Integer> {
             System.err.println("--seconds must be above " + HostFault.NONE.grace().toSeconds());
             return 2;
         }
+        if (rate < 1 || rate > RATE_MAX) {
+            System.err.println("--rate must be from 1 to " + RATE_MAX);
+            return 2;
+        }
         Path work = Files.createTempDirectory(checkout.resolve("benchmarks/target"), "faults");
         Hosts hosts = new Hosts(checkout, work);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> cleanUp(hosts, work)));
         hosts.start(Duration.ofMillis(roundTripMillis));
         RidgelineClient client = hosts.connect();
-        SteadyLoad java = Applications.startJava(client);
-        SteadyLoad kurrentDb = Applications.startKurrentDb(hosts);
+        SteadyLoad java = Applications.startJava(client, rate);
+        SteadyLoad kurrentDb = Applications.startKurrentDb(hosts, Math.ceilDiv(rate, 10));
         Processes.pause(Duration.ofSeconds(warmUpSeconds));
 
         System.out.println(
