@@ -77,7 +77,7 @@ public final class ClientBudget {
     public boolean tryTake(Kind kind, long bytes) {
         if (share.tryTake(bytes, limitBytes(kind))) {
             return true;
-        } else if (kind == Kind.UPLOAD && exceedsAllConnections(bytes)) {
+        } else if (kind == Kind.UPLOAD && exceedsIdleConnections(bytes)) {
             return false;
         }
         while (evictOne()) {
@@ -89,9 +89,16 @@ public final class ClientBudget {
     }
 
     /// A request that would be refused anyway must not close every idle connection first.
-    private synchronized boolean exceedsAllConnections(long bytes) {
+    private synchronized boolean exceedsIdleConnections(long bytes) {
         long missing = share.usedBytes() + bytes - limitBytes(Kind.UPLOAD);
-        return missing > connections.stream().mapToLong(Connection::heldBytes).sum();
+        long idleSince = System.nanoTime() - IDLE_AFTER_NANOS;
+        for (Connection connection : connections) {
+            missing -= connection.isIdleSince(idleSince) ? connection.heldBytes() : 0;
+            if (missing <= 0) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /// Returns memory.

@@ -71,12 +71,13 @@ class ClientBudgetTest {
 
     @Test
     void aRequestClosesConnectionsOnlyIfItThenFits() {
+        connect("busy", false);
         connect("idle", true);
 
-        assertThat(budget.tryTake(Kind.UPLOAD, 2_801)).isFalse();
+        assertThat(budget.tryTake(Kind.UPLOAD, 2_101)).isFalse();
         assertThat(evicted).isEmpty();
 
-        assertThat(budget.tryTake(Kind.UPLOAD, 2_800)).isTrue();
+        assertThat(budget.tryTake(Kind.UPLOAD, 2_100)).isTrue();
         assertThat(evicted).containsExactly("idle");
     }
 
