@@ -46,6 +46,7 @@ final class Hosts implements AutoCloseable {
                         "init",
                         "--nodes",
                         members,
+                        "-Dridgeline.kurrentdb.redirects=true",
                         work.resolve("cluster").toString()));
         for (int host : Network.HOSTS) {
             slowDisk(host, Duration.ZERO);

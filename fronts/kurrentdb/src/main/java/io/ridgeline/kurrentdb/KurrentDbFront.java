@@ -34,18 +34,22 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Adds the services of KurrentDB to the node's gRPC server.
 @Singleton
 final class KurrentDbFront implements ServerBuilderCustomizer<VertxServerBuilder> {
     private final Node node;
     private final Stores stores;
-    private final Redirects redirects;
+
+    /// Null unless `ridgeline.kurrentdb.redirects` is set.
+    private final @Nullable Redirects redirects;
 
     KurrentDbFront(Node node, Stores stores) {
         this.stores = stores;
         this.node = node;
-        redirects = new Redirects(node);
+        redirects =
+                node.configuration().values().kurrentdb().redirects() ? new Redirects(node) : null;
     }
 
     @Override
@@ -74,7 +78,9 @@ final class KurrentDbFront implements ServerBuilderCustomizer<VertxServerBuilder
             }
         }
         services.values().forEach(service -> server.addService(service.build()));
-        server.addTransportFilter(redirects);
+        if (redirects != null) {
+            server.addTransportFilter(redirects);
+        }
         server.intercept(new ErrorTrailers(Set.copyOf(services.keySet())));
     }
 
@@ -89,7 +95,7 @@ final class KurrentDbFront implements ServerBuilderCustomizer<VertxServerBuilder
             KurrentMethod method, ServerCall<byte[], EncodedMessage> call, Metadata headers) {
         boolean isDiscovery =
                 method == KurrentMethod.GOSSIP || method == KurrentMethod.GET_SUPPORTED_METHODS;
-        return !isDiscovery && redirects.refuse(call, headers)
+        return redirects != null && !isDiscovery && redirects.refuse(call, headers)
                 ? new ServerCall.Listener<>() {}
                 : FrontCall.start(call, headers, node, stores, front -> handlerOf(method, front));
     }

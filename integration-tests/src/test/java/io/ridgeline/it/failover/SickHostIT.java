@@ -58,6 +58,7 @@ class SickHostIT {
                         launcher ->
                                 launcher.withoutHandBack()
                                         .noticingSlowness()
+                                        .with("ridgeline.kurrentdb.redirects", "true")
                                         .with("ridgeline.partitions", "2"));
         cluster.launcher(3).withoutHandOver();
         cluster.start();

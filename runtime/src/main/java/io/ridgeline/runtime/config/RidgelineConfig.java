@@ -264,6 +264,11 @@ public interface RidgelineConfig {
         /// change.
         @WithDefault("false")
         boolean workQueues();
+
+        /// Whether a node that is slow or about to stop sends clients to another one, with the
+        /// error `not-leader`. Their programs must repeat the call that gets it.
+        @WithDefault("false")
+        boolean redirects();
     }
 
     /// The HTTP API.
