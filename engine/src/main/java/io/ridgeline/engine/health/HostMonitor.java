@@ -164,11 +164,11 @@ public final class HostMonitor {
         return nodes(state -> state == HostState.STOPPING);
     }
 
-    /// {@return the nodes that are well and answer, this one included}
-    public SortedSet<NodeId> wellNodes() {
-        SortedSet<NodeId> well = nodes(state -> state == HostState.WELL);
-        well.removeIf(node -> !reaches(node));
-        return well;
+    /// {@return the other nodes that answer, and are willing to coordinate}
+    public SortedSet<NodeId> possibleSuccessors() {
+        SortedSet<NodeId> willing = nodes(state -> !state.handsOver());
+        willing.removeIf(node -> node.equals(self) || !reaches(node));
+        return willing;
     }
 
     private SortedSet<NodeId> nodes(Predicate<HostState> wanted) {

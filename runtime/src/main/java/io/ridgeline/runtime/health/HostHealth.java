@@ -117,11 +117,9 @@ public final class HostHealth {
     }
 
     /// {@return the other nodes that could take this one's work}
-    public Set<NodeId> wellPeers() {
+    public Set<NodeId> possibleSuccessors() {
         synchronized (monitor) {
-            Set<NodeId> well = monitor.wellNodes();
-            well.remove(context.self());
-            return well;
+            return monitor.possibleSuccessors();
         }
     }
 

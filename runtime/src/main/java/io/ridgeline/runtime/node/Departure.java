@@ -30,7 +30,7 @@ final class Departure {
                         .toList();
     }
 
-    /// Announces the stop, and blocks until no work is left that a well node could take.
+    /// Announces the stop, and blocks until no work is left that another node could take.
     void await(Duration limit) {
         health.onStopping();
         long startNanos = System.nanoTime();
@@ -46,15 +46,16 @@ final class Departure {
     }
 
     private boolean isDone(Duration waited) {
-        Set<NodeId> well = health.wellPeers();
-        return well.isEmpty()
+        Set<NodeId> successors = health.possibleSuccessors();
+        return successors.isEmpty()
                 || (waited.compareTo(NOTICE) >= 0
-                        && coordinated.stream().noneMatch(each -> awaitsSuccessor(each, well)));
+                        && coordinated.stream()
+                                .noneMatch(each -> awaitsSuccessor(each, successors)));
     }
 
-    private boolean awaitsSuccessor(Partition partition, Set<NodeId> well) {
+    private boolean awaitsSuccessor(Partition partition, Set<NodeId> successors) {
         NodeId coordinator = partition.coordinator();
         return (coordinator == null || coordinator.equals(self))
-                && partition.replicas().stream().anyMatch(well::contains);
+                && partition.replicas().stream().anyMatch(successors::contains);
     }
 }
