@@ -51,6 +51,9 @@ public final class FaultTable implements Callable<Integer> {
                     "commands a second of the Java client (${DEFAULT-VALUE}); KurrentDB's runs a tenth as many")
     private int rate = 200;
 
+    @Option(names = "--redirects", description = "sets ridgeline.kurrentdb.redirects")
+    private boolean redirects = false;
+
     @Option(names = "--seconds", description = "of each fault (${DEFAULT-VALUE})")
     private int seconds = 30;
 
@@ -93,7 +96,7 @@ public final class FaultTable implements Callable<Integer> {
         Path work = Files.createTempDirectory(checkout.resolve("benchmarks/target"), "faults");
         Hosts hosts = new Hosts(checkout, work);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> cleanUp(hosts, work)));
-        hosts.start(Duration.ofMillis(roundTripMillis));
+        hosts.start(Duration.ofMillis(roundTripMillis), redirects);
         RidgelineClient client = hosts.connect();
         SteadyLoad java = Applications.startJava(client, rate);
         SteadyLoad kurrentDb = Applications.startKurrentDb(hosts, Math.ceilDiv(rate, 10));

@@ -29,7 +29,8 @@ final class Hosts implements AutoCloseable {
     }
 
     /// @param roundTrip between two of the three hosts
-    void start(Duration roundTrip) throws IOException {
+    /// @param redirects whether sick nodes redirect KurrentDB's client
+    void start(Duration roundTrip, boolean redirects) throws IOException {
         compile("slow-disk", "-shared");
         network.create();
         if (roundTrip.isPositive()) {
@@ -46,7 +47,7 @@ final class Hosts implements AutoCloseable {
                         "init",
                         "--nodes",
                         members,
-                        "-Dridgeline.kurrentdb.redirects=true",
+                        "-Dridgeline.kurrentdb.redirects=" + redirects,
                         work.resolve("cluster").toString()));
         for (int host : Network.HOSTS) {
             slowDisk(host, Duration.ZERO);

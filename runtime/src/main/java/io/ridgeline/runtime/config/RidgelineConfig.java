@@ -265,8 +265,8 @@ public interface RidgelineConfig {
         @WithDefault("false")
         boolean workQueues();
 
-        /// Whether a node that is slow or about to stop sends clients to another one, with the
-        /// error `not-leader`. Their programs must repeat the call that gets it.
+        /// Whether a node that is sick, behind or about to stop sends clients to another one, with
+        /// the error `not-leader`. Their programs must repeat the call that gets it.
         @WithDefault("false")
         boolean redirects();
     }

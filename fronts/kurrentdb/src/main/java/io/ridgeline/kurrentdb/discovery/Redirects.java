@@ -7,21 +7,21 @@ import io.grpc.ServerTransportFilter;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.kurrent.dbclient.proto.gossip.GossipOuterClass.EndPoint;
-import io.ridgeline.engine.health.HostState;
 import io.ridgeline.kurrentdb.call.ClientErrors;
 import io.ridgeline.runtime.context.RunningNode;
 import io.ridgeline.runtime.health.DiagnosisText;
 import io.ridgeline.runtime.health.HostHealth;
 import io.ridgeline.runtime.node.Node;
 import io.ridgeline.spi.NodeId;
-import java.util.EnumSet;
+import io.ridgeline.spi.topology.Member;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/// Sends clients from a node that is slow or about to stop to the leader that [Gossip] names. They
-/// would stay for as long as their calls succeed, and some even after that.
+/// Sends clients from a node that is sick, behind or about to stop to the leader that [Gossip]
+/// names. They would stay for as long as their calls succeed, and some even after that.
 ///
 /// Only one call of each connection is refused, and none of a connection that was opened after the
 /// node had begun to send callers away. A client that cannot follow is therefore still served.
@@ -31,10 +31,6 @@ public final class Redirects extends ServerTransportFilter {
 
     private static final Metadata.Key<String> REQUIRES_LEADER =
             Metadata.Key.of("requires-leader", Metadata.ASCII_STRING_MARSHALLER);
-
-    /// In the other states, a call is either as fast as elsewhere, or fails by itself.
-    private static final Set<HostState> STATES =
-            EnumSet.of(HostState.SLOW_DISK, HostState.UNRESPONSIVE, HostState.STOPPING);
 
     private final Node node;
 
@@ -54,18 +50,14 @@ public final class Redirects extends ServerTransportFilter {
     public boolean refuse(ServerCall<?, ?> call, Metadata headers) {
         HostHealth health = node.features().health();
         RunningNode running = node.running();
-        if (!STATES.contains(health.diagnosis().state())
-                || !health.isAvoided()
+        if (!health.isAvoided()
                 || running == null
                 || !"true".equalsIgnoreCase(headers.get(REQUIRES_LEADER))) {
             return false;
         }
         NodeId self = running.self().node();
-        NodeId leader = Gossip.leaderOf(running, health);
-        EndPoint target =
-                leader == null || leader.equals(self)
-                        ? null
-                        : Gossip.endPointOf(running.clientAddress(leader));
+        NodeId leader = successor(running, health);
+        EndPoint target = leader == null ? null : Gossip.endPointOf(running.clientAddress(leader));
         AtomicLong chosenAt = Objects.requireNonNull(call.getAttributes().get(CHOSEN_AT));
         if (target == null
                 || !running.clientAddress(self).equals(call.getAuthority())
@@ -88,5 +80,15 @@ public final class Redirects extends ServerTransportFilter {
                                 Integer.toString(target.getPort())));
         call.close(error.getStatus(), Objects.requireNonNull(error.getTrailers()));
         return true;
+    }
+
+    /// A node that is cut off does not know the leader, but any other node is better than itself.
+    private static @Nullable NodeId successor(RunningNode running, HostHealth health) {
+        return Stream.concat(
+                        Stream.ofNullable(Gossip.leaderOf(running, health)),
+                        running.members().stream().map(Member::node))
+                .filter(each -> !health.isAvoided(each))
+                .findFirst()
+                .orElse(null);
     }
 }
