@@ -322,7 +322,8 @@ class ClusterOrderTest {
         @ParameterizedTest
         @ValueSource(booleans = {false, true})
         void learnsOfOtherNodesAlthoughItsOwnServesEverything(boolean ordered) {
-            int asked = first.routingAnswers();
+            // The writer's answer is counted only after it was sent, and so perhaps not yet.
+            int asked = first.routingRequests();
             int local =
                     ALL.stream()
                             .filter(it -> results.get(it).partition() < 2)
@@ -330,14 +331,18 @@ class ClusterOrderTest {
                             .orElseThrow();
             try (RidgelineClient reader = RidgelineClient.connect(first.address())) {
                 SubscriptionBuilder builder = reader.subscribe(Source.all());
-                try (Subscription _ = (ordered ? builder.ordered() : builder).start(seen)) {
+                try (Subscription subscription =
+                        (ordered ? builder.ordered() : builder).start(seen)) {
                     await().until(() -> seen.data.size() == 10 && first.routingAnswers() > asked);
                     // Leaves time for the answer with the routing, without teaching the client any
                     // address.
                     assertThat(reader.read(Source.stream("none", "s" + local)).first()).isEmpty();
                     first.stop();
                     append(10);
-                    await().until(() -> seen.data.size() == 11);
+                    await().untilAsserted(() -> {
+                        assertThat(subscription.done()).isNotDone();
+                        assertThat(seen.data).hasSize(11);
+                    });
                 }
             }
         }
