@@ -138,8 +138,7 @@ public final class BucketIndex implements AutoCloseable {
         LongPredicate isKept =
                 entryRef ->
                         EntryRef.logId(entryRef) != logId || EntryRef.index(entryRef) <= lastIndex;
-        // Copies, since a flush may be reading the tables.
-        memTables.replaceAll(table -> table.retained(isKept));
+        memTables.replaceAll(table -> table.retain(isKept));
         streamVersions.removeAll(logId);
     }
 
@@ -307,6 +306,7 @@ public final class BucketIndex implements AutoCloseable {
             if (flush.isEmpty()) {
                 return null;
             }
+            memTables.forEach(MemTable::freeze);
             flush.add(memTables);
             // New entries go to another table, so that the flushed ones stay as they are.
             memTables.add(spareTables.takeMemTable());
@@ -341,7 +341,7 @@ public final class BucketIndex implements AutoCloseable {
             List<MemTable> older = memTables.subList(0, memTables.size() - 1);
             flushed = older.getLast();
             // They stay apart: merged, the postings of a repaired entry would be out of order.
-            older.replaceAll(table -> table.retained(entryRef -> !flush.contains(entryRef)));
+            older.replaceAll(table -> table.copy(entryRef -> !flush.contains(entryRef)));
             older.removeIf(table -> table.idCount() == 0 && table.termCount() == 0);
         }
         // Takes too long to make writers wait for the lock.

@@ -1,6 +1,7 @@
 package io.ridgeline.storage.file.index;
 
 import java.util.Arrays;
+import java.util.function.LongPredicate;
 
 /// A hash table from keys to values other than 0. A key may have several values. Not thread-safe.
 final class LongMultimap {
@@ -79,6 +80,31 @@ final class LongMultimap {
         keys[slot] = key;
         values[slot] = value;
         size++;
+    }
+
+    /// Removes the value in a slot. Other values may move to other slots.
+    void remove(int slot) {
+        int mask = keys.length - 1;
+        int gap = slot;
+        for (int i = gap + 1 & mask; values[i] != 0; i = i + 1 & mask) {
+            // A lookup stops at a gap, so a value must fill it if its lookup passes there.
+            if ((i - slotOf(keys[i]) & mask) >= (i - gap & mask)) {
+                keys[gap] = keys[i];
+                values[gap] = values[i];
+                gap = i;
+            }
+        }
+        values[gap] = 0;
+        size--;
+    }
+
+    /// Removes the values that fail a test.
+    void retain(LongPredicate isKept) {
+        for (int slot = 0; slot < keys.length; slot++) {
+            while (values[slot] != 0 && !isKept.test(values[slot])) {
+                remove(slot);
+            }
+        }
     }
 
     private void grow() {

@@ -1,6 +1,7 @@
 package io.ridgeline.storage.file.index;
 
 import java.util.Arrays;
+import java.util.function.LongPredicate;
 
 /// The posting lists of a [MemTable] for one [PostingKind] that has versions: by key, the entries
 /// in the order of their versions. Not thread-safe.
@@ -59,6 +60,34 @@ final class MemPostings {
         }
         link(count);
         count++;
+    }
+
+    /// Removes the postings of the entries that fail a test. Only the postings from the first of
+    /// them on are linked again, and a truncation removes recent ones.
+    void retain(LongPredicate isKept) {
+        int end = count;
+        int first = 0;
+        while (first < end && isKept.test(entryRefs[first])) {
+            first++;
+        }
+        while (count > first) {
+            unlink(--count);
+        }
+        for (int i = first; i < end; i++) {
+            if (isKept.test(entryRefs[i])) {
+                add(keys[i], versions[i], entryRefs[i]);
+            }
+        }
+    }
+
+    /// @param posting the newest one of its key
+    private void unlink(int posting) {
+        int slot = newestPostings.first(keys[posting]);
+        if (previous[posting] < 0) {
+            newestPostings.remove(slot);
+        } else {
+            newestPostings.set(slot, previous[posting] + 1);
+        }
     }
 
     private void grow(int capacity) {

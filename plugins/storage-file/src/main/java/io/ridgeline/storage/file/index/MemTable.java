@@ -19,6 +19,9 @@ final class MemTable {
     /// The size of the [NewStreams] of the entries, which their logs keep.
     private long nameBytes;
 
+    /// Whether a flush may be reading this table without the lock.
+    private boolean isFrozen;
+
     MemTable() {
         for (PostingKind kind : PostingKind.values()) {
             if (kind.hasVersions) {
@@ -33,6 +36,7 @@ final class MemTable {
         packed.clear();
         packedCount = 0;
         nameBytes = 0;
+        isFrozen = false;
         idRange.clear();
         versioned.values().forEach(MemPostings::clear);
     }
@@ -131,15 +135,32 @@ final class MemTable {
                 });
     }
 
+    /// Keeps [#retain] from changing this table, until it is cleared.
+    void freeze() {
+        isFrozen = true;
+    }
+
+    /// {@return a table with only some of the entries: this one, or a copy if it is frozen}
+    MemTable retain(LongPredicate isKept) {
+        if (isFrozen) {
+            return copy(isKept);
+        }
+        ids.retain(isKept);
+        versioned.values().forEach(postings -> postings.retain(isKept));
+        packed.removeIf(terms -> !isKept.test(terms.entryRef));
+        packedCount = packed.stream().mapToInt(PackedTerms::count).sum();
+        return this;
+    }
+
     /// {@return a copy with only some of the entries}
-    MemTable retained(LongPredicate isKept) {
+    MemTable copy(LongPredicate isKept) {
         MemTable copy = new MemTable();
         copy.addAll(this, isKept);
         return copy;
     }
 
     /// Adds some of the entries of another table.
-    void addAll(MemTable other, LongPredicate isWanted) {
+    private void addAll(MemTable other, LongPredicate isWanted) {
         idRange.addAll(other.idRange);
         nameBytes += other.nameBytes;
         other.packed(isWanted).forEach(this::addPacked);
