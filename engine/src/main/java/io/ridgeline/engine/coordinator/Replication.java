@@ -49,6 +49,7 @@ public final class Replication {
     private final Limits limits;
     private final Timings timings;
     private final RecentEntries recent;
+    private final long firstIndexOfEpoch;
     private final NodeMap<Progress> byNode = new NodeMap<>();
 
     /// The storage ids of the replicas that were told to remove their logs. Their acknowledgements
@@ -69,6 +70,7 @@ public final class Replication {
         this.limits = context.limits();
         this.timings = context.timings();
         long next = log.lastIndex() + 1;
+        this.firstIndexOfEpoch = next;
         this.recent = new RecentEntries(next, limits.windowBytesMax(), recentBytes);
         readMembers(next);
     }
@@ -313,7 +315,7 @@ public final class Replication {
     public void onNewContact(NodeId node) {
         Progress progress = byNode.get(node);
         if (progress != null) {
-            progress.goTo(progress.acked + 1);
+            progress.goTo(resendIndex(progress));
             progress.probing = true;
             progress.probe = true;
             progress.resendNanos = timings.resendNanos();
@@ -522,11 +524,18 @@ public final class Replication {
                 continue;
             }
             context.record(
-                    new EngineEvent.Resent(context.partition(), progress.node, progress.acked + 1));
-            progress.goTo(progress.acked + 1);
+                    new EngineEvent.Resent(
+                            context.partition(), progress.node, resendIndex(progress)));
+            progress.goTo(resendIndex(progress));
             progress.probing = true;
             sendEntries(progress);
         }
+    }
+
+    /// A replica that has acknowledged nothing in this epoch probably has the entries before it. If
+    /// not, its refusal says where to begin.
+    private long resendIndex(Progress progress) {
+        return progress.acked == 0 ? firstIndexOfEpoch : progress.acked + 1;
     }
 
     /// {@return whether a large entry is on its way to a replica}

@@ -12,6 +12,7 @@ import io.ridgeline.engine.message.NodeMessage.ExecuteAnswer;
 import io.ridgeline.engine.message.NodeMessage.ExecuteForward;
 import io.ridgeline.engine.message.Sync.PartitionSyncRequest;
 import io.ridgeline.engine.message.Sync.PartitionSyncResponse;
+import io.ridgeline.engine.message.ToCoordinator.ReplicateWriteAck;
 import io.ridgeline.engine.request.AppendResult;
 import io.ridgeline.engine.state.Role;
 import io.ridgeline.simulation.checker.Operation;
@@ -38,6 +39,11 @@ final class RegressionScenarios {
                         List.of("WINDOW_COUNTS_SENT"),
                         SMALL_LIMITS,
                         RegressionScenarios::longLog),
+                new Scenario(
+                        "H7: a replica is slow to answer a new coordinator",
+                        List.of("RESEND_BEGINS_AT_EPOCH"),
+                        new Scenario.Setup(3),
+                        RegressionScenarios::slowFirstAnswer),
                 new Scenario(
                         "M5: a conflicting tail that is longer than the window",
                         List.of("CONFLICT_AT_END_COPIES"),
@@ -103,6 +109,33 @@ final class RegressionScenarios {
         driver.hold(null, b, PartitionSyncRequest.class, FOREVER);
         takeOver(driver, b);
         driver.appendAcknowledged(b);
+    }
+
+    /// C has the whole log of the first epoch, and would be flooded with it while it is slow.
+    private static void slowFirstAnswer(ScenarioDriver driver) {
+        SimNode a = driver.startUpgraded();
+        SimNode b = driver.otherThan(a);
+        SimNode c = driver.otherThan(a, b);
+        append(driver, a, 10);
+        driver.run(0.5);
+        long shared = driver.watermark(c);
+        List<Long> predecessors = new ArrayList<>();
+        driver.cluster()
+                .network()
+                .addHold((from, to, _, frame) -> {
+                    if (from == b.index() && to == c.index()) {
+                        MessageText.messages(frame, ReplicateWrite.class)
+                                .forEach(write -> predecessors.add(write.previous().index()));
+                    }
+                    return 0;
+                });
+        driver.hold(c, b, ReplicateWriteAck.class, FOREVER);
+        takeOver(driver, b);
+        driver.await("repeated write", 10, () -> predecessors.size() >= 3);
+        require(
+                predecessors.stream().allMatch(index -> index >= shared),
+                "entries that a replica has are not sent again",
+                "writes after the indexes " + predecessors + ", although it has " + shared);
     }
 
     /// A appends a long tail alone. The log of C ends within that tail, but differs from it by more

@@ -6,6 +6,8 @@ import io.ridgeline.engine.message.NodeMessage;
 import io.ridgeline.engine.message.PartitionMessage;
 import io.ridgeline.spi.codec.MalformedDataException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
@@ -33,15 +35,19 @@ public final class MessageText {
 
     /// {@return whether a frame contains a message of some type}
     public static boolean holds(ByteBuffer frame, Class<? extends Message> type) {
+        return !messages(frame, type).isEmpty();
+    }
+
+    /// {@return the messages of some type in a frame}
+    public static <T extends Message> List<T> messages(ByteBuffer frame, Class<T> type) {
+        List<T> found = new ArrayList<>();
         FrameReader reader = new FrameReader(frame.duplicate());
-        @Nullable Message message = reader.next();
-        while (message != null) {
+        for (Message message = reader.next(); message != null; message = reader.next()) {
             if (type.isInstance(message)) {
-                return true;
+                found.add(type.cast(message));
             }
-            message = reader.next();
         }
-        return false;
+        return found;
     }
 
     private static String shorten(Message message) {
