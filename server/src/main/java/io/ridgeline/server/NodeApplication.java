@@ -35,13 +35,13 @@ public final class NodeApplication implements QuarkusApplication {
         ports.countConnections();
         // Replicas on other nodes may need time. Meanwhile, the health check reports that the node
         // is not ready.
-        while (!node.isReady() && node.isAlive() && !node.hasFailed() && !node.isStopping()) {
+        while (!node.isReady() && node.isAlive() && !node.hasFailed() && !node.isAskedToStop()) {
             TimeUnit.MILLISECONDS.sleep(READY_POLL_MILLIS);
         }
         if (node.hasFailed()) {
             return 1;
         }
-        if (node.isStopping()) {
+        if (node.isAskedToStop()) {
             // A signal stopped the start.
             return 0;
         }

@@ -89,7 +89,7 @@ public final class ClientPool {
     }
 
     private synchronized void release(Key key, Pooled pooled) {
-        if (--pooled.requests == 0 && !node.features().context().isStopping()) {
+        if (--pooled.requests == 0 && !node.isStopping()) {
             pooled.idleTimer =
                     vertx.setTimer(
                             IDLE_TIME.toMillis(),
@@ -135,7 +135,7 @@ public final class ClientPool {
     }
 
     private <T> T ifRunning(Optional<T> part) {
-        if (part.isEmpty() || node.features().context().isStopping()) {
+        if (part.isEmpty() || node.isStopping()) {
             throw new OperationException(
                     ErrorCode.NOT_READY,
                     "this node is starting or stopping; wait, or open the console of another node");

@@ -61,18 +61,11 @@ record LayoutStream(NodeContext context, Partition partition) {
                     PartitionRefusals.notReplica(
                             partition.id(), partition.replicas(), context.addresses()));
         }
-        CompletableFuture<ReadIndexResult> answer = new CompletableFuture<>();
-        partition
-                .loop()
-                .submit((shard, now) ->
-                        shard.onReadIndex(
-                                new ReadIndexRequest(
-                                        partition.id(),
-                                        new ReadIndexRequest.Level.LinearizableElsewhere(null),
-                                        now + TIMEOUT_NANOS,
-                                        answer::complete),
-                                now));
-        ReadIndexResult result = await(answer);
+        ReadIndexResult result =
+                await(
+                        partition.submitReadIndex(
+                                new ReadIndexRequest.Level.LinearizableElsewhere(null),
+                                TIMEOUT_NANOS));
         if (result instanceof ReadIndexResult.Ready ready) {
             return read(ready.watermark().index());
         }

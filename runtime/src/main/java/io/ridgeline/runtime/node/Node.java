@@ -50,8 +50,8 @@ public final class Node {
     private volatile @Nullable RunningNode running;
     private volatile @Nullable DelegatedLogins delegatedLogins;
     private volatile boolean hasBeenReady;
-    private volatile @Nullable Readiness readiness;
-    private volatile boolean isStopping;
+    private volatile @Nullable StartupReadiness readiness;
+    private volatile boolean isAskedToStop;
     private volatile boolean failed;
 
     /// Set when the record of the cluster takes long to arrive. The start then continues in the
@@ -161,14 +161,14 @@ public final class Node {
 
     /// {@return whether load balancers should send clients here}
     ///
-    /// It waits for [Readiness], and then stays true until the node stops, even during a failover,
-    /// when clients would not be served sooner elsewhere.
+    /// It waits for [StartupReadiness], and then stays true until the node stops, even during a
+    /// failover, when clients would not be served sooner elsewhere.
     public boolean isReady() {
-        if (isStopping() || failed) {
+        if (isAskedToStop || failed) {
             return false;
         }
         if (!hasBeenReady) {
-            Readiness now = readiness;
+            StartupReadiness now = readiness;
             hasBeenReady = now == null ? isWaitingForFounders : now.isReached();
         }
         return hasBeenReady;
@@ -180,9 +180,14 @@ public final class Node {
         return running != null || isWaitingForCluster;
     }
 
-    /// {@return whether [#stop] was called}
+    /// {@return whether [#stop] was called} The node serves until it has handed its work over.
+    public boolean isAskedToStop() {
+        return isAskedToStop;
+    }
+
+    /// {@return whether the node refuses requests because it stops}
     public boolean isStopping() {
-        return isStopping;
+        return context.isStopping();
     }
 
     /// {@return whether all loops work; if not, only a restart helps}
@@ -308,7 +313,7 @@ public final class Node {
             running = started;
             action = onFailure;
         }
-        readiness = new Readiness(started.partitions());
+        readiness = new StartupReadiness(started.partitions());
         started.onRejected(action::accept);
         features.schemas().start();
         features.groups().start();
@@ -329,15 +334,15 @@ public final class Node {
     /// Moves the work to other nodes and finishes the writes in progress, within the configured
     /// grace period. Then it closes everything. Idempotent.
     public void stop() {
-        if (isStopping()) {
+        if (isAskedToStop) {
             return;
         }
-        isStopping = true;
+        isAskedToStop = true;
         Duration grace = configuration.values().stopGrace();
         long startNanos = System.nanoTime();
         RunningNode now = running;
         if (now != null && !failed && isAlive()) {
-            new Departure(now, features.health()).await(grace.dividedBy(2));
+            new ShutdownHandover(now, features.health()).await(grace.dividedBy(2));
         }
         Duration graceLeft = grace.minusNanos(System.nanoTime() - startNanos);
         features.stop();

@@ -11,7 +11,7 @@ import java.util.Set;
 
 /// The first step of a stop: the node hands its partitions over while it still serves, forwards and
 /// votes (U11). The takeovers then need no other replica, and no request is refused for them.
-final class Departure {
+final class ShutdownHandover {
     /// The time for peers to learn of the stop, and for busy clients to be sent elsewhere.
     private static final Duration NOTICE = Duration.ofMillis(400);
 
@@ -21,7 +21,7 @@ final class Departure {
     private final HostHealth health;
     private final List<Partition> coordinated;
 
-    Departure(RunningNode node, HostHealth health) {
+    ShutdownHandover(RunningNode node, HostHealth health) {
         self = node.self().node();
         this.health = health;
         coordinated =

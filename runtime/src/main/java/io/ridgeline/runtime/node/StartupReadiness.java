@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 ///
 /// A follower answers a linearizable read once it has all confirmed entries. So the node makes such
 /// a read for all its followers, and then another one for the entries that have come meanwhile.
-final class Readiness {
+final class StartupReadiness {
     /// After this time, partitions that can serve `LOCAL` reads are good enough: a rolling start
     /// brings up the next node only once this one is ready, and the coordinator may need that node.
     private static final long WAIT_NANOS = Duration.ofSeconds(15).toNanos();
@@ -28,7 +28,7 @@ final class Readiness {
     /// The result of the latest attempt.
     private CompletableFuture<Boolean> keepsUp = CompletableFuture.completedFuture(false);
 
-    Readiness(PartitionTable partitions) {
+    StartupReadiness(PartitionTable partitions) {
         this.partitions = partitions;
     }
 
@@ -57,7 +57,7 @@ final class Readiness {
     private static CompletableFuture<Boolean> readAll(List<Partition> replicas) {
         return replicas.stream()
                 .filter(each -> each.published().role() == Role.FOLLOWING)
-                .map(each -> read(each).thenApply(Readiness::needsNoWait))
+                .map(each -> read(each).thenApply(StartupReadiness::needsNoWait))
                 .reduce(
                         CompletableFuture.completedFuture(true),
                         (all, one) -> all.thenCombine(one, Boolean::logicalAnd));
@@ -70,17 +70,7 @@ final class Readiness {
     }
 
     private static CompletableFuture<ReadIndexResult> read(Partition partition) {
-        CompletableFuture<ReadIndexResult> answer = new CompletableFuture<>();
-        partition
-                .loop()
-                .submit((shard, now) ->
-                        shard.onReadIndex(
-                                new ReadIndexRequest(
-                                        partition.id(),
-                                        new ReadIndexRequest.Level.Linearizable(),
-                                        now + READ_TIMEOUT_NANOS,
-                                        answer::complete),
-                                now));
-        return answer;
+        return partition.submitReadIndex(
+                new ReadIndexRequest.Level.Linearizable(), READ_TIMEOUT_NANOS);
     }
 }

@@ -2,6 +2,7 @@ package io.ridgeline.runtime.shard;
 
 import io.ridgeline.engine.lineage.SlotSet;
 import io.ridgeline.engine.request.KeyLock;
+import io.ridgeline.engine.request.ReadIndexRequest;
 import io.ridgeline.engine.request.ReadIndexResult;
 import io.ridgeline.engine.state.ClosedTime;
 import io.ridgeline.engine.state.PartitionView;
@@ -17,6 +18,7 @@ import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -168,6 +170,18 @@ public sealed class Partition {
     /// {@return the loop of the partition's bucket}
     public ShardLoop loop() {
         return loop;
+    }
+
+    /// {@return the engine's answer to a request for a read index} It is completed on the shard's
+    /// thread. Reads of clients share their requests instead.
+    public CompletableFuture<ReadIndexResult> submitReadIndex(
+            ReadIndexRequest.Level level, long timeoutNanos) {
+        CompletableFuture<ReadIndexResult> answer = new CompletableFuture<>();
+        loop.submit((shard, now) ->
+                shard.onReadIndex(
+                        new ReadIndexRequest(id, level, now + timeoutNanos, answer::complete),
+                        now));
+        return answer;
     }
 
     /// {@return the nodes that should have a replica, and the coordinator} During a move, the

@@ -219,13 +219,19 @@ public final class FrontCall {
         return new LocalStore(this, stores.logIn(Caller.current()));
     }
 
-    /// {@return whether the node is sick or behind, and this client can move to another one} A
-    /// client that has not used the advertised address is behind a proxy, and cannot.
     boolean shouldMove() {
+        return shouldMove(node, authority());
+    }
+
+    /// {@return whether callers should leave the node, and a client can move to another one} A
+    /// client that has not used the advertised address is behind a proxy, and cannot.
+    ///
+    /// @param authority the address that the client has used
+    public static boolean shouldMove(Node node, @Nullable String authority) {
         RunningNode running = node.running();
         return node.features().health().isAvoided()
                 && running != null
-                && running.clientAddress(running.self().node()).equals(authority());
+                && running.clientAddress(running.self().node()).equals(authority);
     }
 
     /// {@return the node's configuration}
@@ -262,7 +268,7 @@ public final class FrontCall {
     }
 
     boolean isNodeStopping() {
-        return node.features().context().isStopping();
+        return node.isStopping();
     }
 
     // Requests.

@@ -44,7 +44,8 @@ public final class Gossip {
         call.request(Shared.Empty.parser());
         RunningNode running = node.running();
         if (running == null || !node.isReady()) {
-            throw new RefusedException(node.isStopping() ? Refusal.stopping() : Refusal.starting());
+            throw new RefusedException(
+                    node.isAskedToStop() ? Refusal.stopping() : Refusal.starting());
         }
         NodeId self = running.self().node();
         HostHealth health = node.features().health();

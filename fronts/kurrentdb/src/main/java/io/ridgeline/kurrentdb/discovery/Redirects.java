@@ -8,6 +8,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.kurrent.dbclient.proto.gossip.GossipOuterClass.EndPoint;
 import io.ridgeline.kurrentdb.call.ClientErrors;
+import io.ridgeline.kurrentdb.call.FrontCall;
 import io.ridgeline.runtime.context.RunningNode;
 import io.ridgeline.runtime.health.DiagnosisText;
 import io.ridgeline.runtime.health.HostHealth;
@@ -43,27 +44,27 @@ public final class Redirects extends ServerTransportFilter {
         return connection.toBuilder().set(CHOSEN_AT, new AtomicLong(System.nanoTime())).build();
     }
 
-    /// Ends a new call with `not-leader` if its client asks for the leader, and can move. A client
-    /// that has not used the advertised address is behind a proxy, and cannot.
+    /// Ends a new call with `not-leader` if its client asks for the leader, and can move.
     ///
     /// @return whether the call has ended
     public boolean refuse(ServerCall<?, ?> call, Metadata headers) {
-        HostHealth health = node.features().health();
-        RunningNode running = node.running();
-        if (!health.isAvoided()
-                || running == null
+        if (!FrontCall.shouldMove(node, call.getAuthority())
                 || !"true".equalsIgnoreCase(headers.get(REQUIRES_LEADER))) {
             return false;
         }
-        NodeId self = running.self().node();
-        NodeId leader = successor(running, health);
-        EndPoint target = leader == null ? null : Gossip.endPointOf(running.clientAddress(leader));
+        HostHealth health = node.features().health();
         AtomicLong chosenAt = Objects.requireNonNull(call.getAttributes().get(CHOSEN_AT));
-        if (target == null
-                || !running.clientAddress(self).equals(call.getAuthority())
-                || chosenAt.getAndSet(System.nanoTime()) - health.avoidedSinceNanos() >= 0) {
+        long chosenNanos = chosenAt.get();
+        if (chosenNanos - health.avoidedSinceNanos() >= 0) {
             return false;
         }
+        RunningNode running = Objects.requireNonNull(node.running());
+        NodeId leader = successor(running, health);
+        EndPoint target = leader == null ? null : Gossip.endPointOf(running.clientAddress(leader));
+        if (target == null || !chosenAt.compareAndSet(chosenNanos, System.nanoTime())) {
+            return false;
+        }
+        NodeId self = running.self().node();
         StatusRuntimeException error =
                 ClientErrors.of(
                         Status.UNAVAILABLE.withDescription(
