@@ -29,16 +29,8 @@ final class Applications {
                         .streamPrefix("java-")
                         .start(event -> load.onDelivered(Integer.parseInt(event.dataText())));
         load.start(number -> {
-            String stream = "java-" + number % STREAMS;
-            try (EventIterator events = client.read(Source.stream(stream)).iterator()) {
-                long version = -1;
-                while (events.hasNext()) {
-                    version = events.next().version();
-                }
-                client.append(stream)
-                        .expect(version < 0 ? Expect.noStream() : Expect.version(version))
-                        .event("Commanded", Integer.toString(number))
-                        .send();
+            try {
+                command(client, "java-" + number % STREAMS, Integer.toString(number));
                 return true;
             } catch (RidgelineException e) {
                 System.err.println("command " + number + " has failed: " + e.getMessage());
@@ -46,6 +38,20 @@ final class Applications {
             }
         });
         return load;
+    }
+
+    /// Runs one command with the Java client.
+    static void command(RidgelineClient client, String stream, String data) {
+        long version = -1;
+        try (EventIterator events = client.read(Source.stream(stream)).iterator()) {
+            while (events.hasNext()) {
+                version = events.next().version();
+            }
+        }
+        client.append(stream)
+                .expect(version < 0 ? Expect.noStream() : Expect.version(version))
+                .event("Commanded", data)
+                .send();
     }
 
     /// Starts commands with KurrentDB's client, which repeats nothing by itself.
@@ -70,6 +76,8 @@ final class Applications {
                         .join();
                 return true;
             } catch (CompletionException e) {
+                System.err.println(
+                        "KurrentDB's command " + number + " has failed: " + e.getCause());
                 return false;
             }
         });

@@ -4,7 +4,6 @@ import io.ridgeline.benchmarks.faults.SteadyLoad.Summary;
 import io.ridgeline.benchmarks.process.Processes;
 import io.ridgeline.client.RidgelineClient;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -95,7 +94,7 @@ public final class FaultTable implements Callable<Integer> {
         }
         Path work = Files.createTempDirectory(checkout.resolve("benchmarks/target"), "faults");
         Hosts hosts = new Hosts(checkout, work);
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> cleanUp(hosts, work)));
+        hosts.closeAtExit(() -> hasDetails);
         hosts.start(Duration.ofMillis(roundTripMillis), redirects);
         RidgelineClient client = hosts.connect();
         SteadyLoad java = Applications.startJava(client, rate);
@@ -191,18 +190,5 @@ public final class FaultTable implements Callable<Integer> {
                                         Collectors.counting()));
         String name = Collections.max(counts.entrySet(), Map.Entry.comparingByValue()).getKey();
         return Integer.parseInt(name.substring("n".length()));
-    }
-
-    private void cleanUp(Hosts hosts, Path work) {
-        try {
-            hosts.close();
-            if (hasDetails) {
-                System.err.println("The logs are in " + work);
-            } else {
-                Processes.delete(work);
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 }

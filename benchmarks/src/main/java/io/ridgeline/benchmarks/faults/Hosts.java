@@ -12,10 +12,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
 /// A cluster as `ridgeline cluster init` sets it up, with one node on each host of a [Network].
-final class Hosts implements AutoCloseable {
+final class Hosts {
     private final Path checkout;
     private final Path work;
     private final Network network = new Network();
@@ -156,8 +157,27 @@ final class Hosts implements AutoCloseable {
         return RidgelineClient.builder().servers(servers()).tls(authority()).token(token()).build();
     }
 
-    @Override
-    public synchronized void close() throws IOException {
+    /// Ends the nodes and removes the network when this process exits.
+    ///
+    /// @param keepsFiles says then whether to keep the logs and the data
+    void closeAtExit(BooleanSupplier keepsFiles) {
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> cleanUp(keepsFiles.getAsBoolean())));
+    }
+
+    private void cleanUp(boolean keepsFiles) {
+        try {
+            close();
+            if (keepsFiles) {
+                System.err.println("The logs are in " + work);
+            } else {
+                Processes.delete(work);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private synchronized void close() throws IOException {
         isClosed = true;
         nodes.values().forEach(Process::destroyForcibly);
         nodes.values().forEach(Processes::stop);

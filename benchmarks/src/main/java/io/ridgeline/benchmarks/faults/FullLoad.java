@@ -1,0 +1,110 @@
+package io.ridgeline.benchmarks.faults;
+
+import io.ridgeline.benchmarks.process.Processes;
+import io.ridgeline.client.RidgelineClient;
+import io.ridgeline.client.RidgelineException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Collectors;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/// Checks that load alone moves no coordinator (U3).
+@Command(
+        name = "benchmarks/run --full-load",
+        description =
+                "Saturates three healthy hosts with commands and a group. Needs root, gcc, iproute2, nftables, and disk space for three copies of the events. Exits with 1, and keeps the nodes' files, if a coordinator moves or a command fails.")
+public final class FullLoad implements Callable<Integer> {
+    private static final int CALLERS = 64;
+    private static final int EVENTS_PER_STREAM = 10;
+    private static final String DATA = "x".repeat(256);
+
+    /// The oldest node of a new cluster gets the partitions back that another one took over first.
+    private static final Duration HAND_BACK = Duration.ofSeconds(40);
+
+    @Option(names = "--checkout", required = true, hidden = true)
+    private Path checkout = Path.of("");
+
+    @Option(names = "--minutes", description = "(${DEFAULT-VALUE})")
+    private int minutes = 60;
+
+    @Option(names = "--help", usageHelp = true, description = "prints this text")
+    boolean wantsHelp;
+
+    private final LongAdder commands = new LongAdder();
+    private final LongAdder deliveries = new LongAdder();
+    private final LongAdder failures = new LongAdder();
+    private volatile boolean isMissed;
+
+    private FullLoad() {}
+
+    public static void main(String[] arguments) {
+        System.exit(new CommandLine(new FullLoad()).execute(arguments));
+    }
+
+    @Override
+    public Integer call() throws IOException {
+        if (minutes < 1) {
+            System.err.println("--minutes must be at least 1");
+            return 2;
+        }
+        Path work = Files.createTempDirectory(checkout.resolve("benchmarks/target"), "full-load");
+        Hosts hosts = new Hosts(checkout, work);
+        hosts.closeAtExit(() -> isMissed);
+        hosts.start(Duration.ZERO, false);
+        Processes.pause(HAND_BACK);
+        RidgelineClient client = hosts.connect();
+        Map<Integer, Long> epochs = epochs(client);
+        var _ = client.group("projection").start(_ -> deliveries.increment());
+        for (int caller = 0; caller < CALLERS; caller++) {
+            String prefix = "caller-" + caller + "-";
+            Thread.startVirtualThread(() -> runCommands(client, prefix));
+        }
+
+        System.out.println(
+                "| minute | commands a second | deliveries a second | failed | partitions with a new epoch |");
+        System.out.println("| --- | --- | --- | --- | --- |");
+        for (int minute = 1; minute <= minutes; minute++) {
+            Processes.pause(Duration.ofMinutes(1));
+            Map<Integer, Long> before = epochs;
+            epochs = epochs(client);
+            long moved =
+                    epochs.entrySet().stream()
+                            .filter(each -> !each.getValue().equals(before.get(each.getKey())))
+                            .count();
+            long failed = failures.sumThenReset();
+            long succeeded = commands.sumThenReset();
+            if (moved + failed > 0 || succeeded == 0) {
+                isMissed = true;
+            }
+            System.out.printf(
+                    "| %d | %,d | %,d | %,d | %d |%n",
+                    minute, succeeded / 60, deliveries.sumThenReset() / 60, failed, moved);
+        }
+        return isMissed ? 1 : 0;
+    }
+
+    private void runCommands(RidgelineClient client, String prefix) {
+        for (long number = 0; ; number++) {
+            try {
+                Applications.command(client, prefix + number / EVENTS_PER_STREAM, DATA);
+                commands.increment();
+            } catch (RidgelineException e) {
+                System.err.println("a command has failed: " + e.getMessage());
+                failures.increment();
+            }
+        }
+    }
+
+    /// Unlike its coordinator, the epoch of a partition also shows a move there and back.
+    private static Map<Integer, Long> epochs(RidgelineClient client) {
+        return client.status().partitions().stream()
+                .collect(Collectors.toMap(each -> each.partition(), each -> each.epoch()));
+    }
+}
