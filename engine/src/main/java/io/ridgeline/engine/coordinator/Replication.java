@@ -157,7 +157,8 @@ public final class Replication {
         } else if (progress.damaged) {
             return Degradation.DAMAGED;
         }
-        return progress.level ? Degradation.NONE : Degradation.BEHIND;
+        boolean isUnproven = progress.probing && progress.acked == 0;
+        return progress.level && !isUnproven ? Degradation.NONE : Degradation.BEHIND;
     }
 
     /// {@return whether there is no other replica, not even a learner}
@@ -533,7 +534,7 @@ public final class Replication {
     }
 
     /// A replica that has acknowledged nothing in this epoch probably has the entries before it. If
-    /// not, its refusal says where to begin.
+    /// not, it asks for pages, or refuses the write and names the conflict.
     private long resendIndex(Progress progress) {
         return progress.acked == 0 ? firstIndexOfEpoch : progress.acked + 1;
     }

@@ -14,6 +14,7 @@ import io.ridgeline.engine.message.Sync.PartitionSyncRequest;
 import io.ridgeline.engine.message.Sync.PartitionSyncResponse;
 import io.ridgeline.engine.message.ToCoordinator.ReplicateWriteAck;
 import io.ridgeline.engine.request.AppendResult;
+import io.ridgeline.engine.state.PartitionStatus.Degradation;
 import io.ridgeline.engine.state.Role;
 import io.ridgeline.simulation.checker.Operation;
 import io.ridgeline.simulation.cluster.SimNode;
@@ -132,6 +133,17 @@ final class RegressionScenarios {
         driver.hold(c, b, ReplicateWriteAck.class, FOREVER);
         takeOver(driver, b);
         driver.await("repeated write", 10, () -> predecessors.size() >= 3);
+        require(
+                driver.status(b).replicas().stream()
+                        .anyMatch(each ->
+                                each.node().equals(c.id())
+                                        && each.degraded() != Degradation.NONE),
+                "only replicas that acknowledge count as intact",
+                driver.status(b).toString());
+        driver.crash(c);
+        driver.start(c);
+        int beforeRestart = predecessors.size();
+        driver.await("write after the restart", 10, () -> predecessors.size() > beforeRestart + 1);
         require(
                 predecessors.stream().allMatch(index -> index >= shared),
                 "entries that a replica has are not sent again",
