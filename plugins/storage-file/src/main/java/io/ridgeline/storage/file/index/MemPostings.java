@@ -62,8 +62,8 @@ final class MemPostings {
         count++;
     }
 
-    /// Removes the postings of the entries that fail a test. Only the postings from the first of
-    /// them on are linked again, and a truncation removes recent ones.
+    /// Removes the postings of the entries that fail a test. Relinks only the postings after the
+    /// first removed one, which is cheap because a truncation removes recent entries.
     void retain(LongPredicate isKept) {
         int end = count;
         int first = 0;

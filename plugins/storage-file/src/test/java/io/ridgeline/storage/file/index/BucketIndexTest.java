@@ -93,6 +93,29 @@ class BucketIndexTest {
         index.endFlush(flush, SortedRun.open(disk, FOLDER, number));
     }
 
+    /// A flush reads its tables without the lock.
+    @Test
+    void aTruncationDuringAFlushChangesNothingThatTheFlushReads() throws IOException {
+        try (BucketIndex index =
+                new BucketIndex(1, 0, 10, () -> Long.MAX_VALUE, new SpareTables())) {
+            PartitionIndex log = index.newPartition(1);
+            index.add(PARTITION, log);
+            log.add(entry(1), location(1));
+            log.add(entry(2), location(2));
+            log.setFlushLimit(1);
+            MemTable flushed = index.memTable();
+            IndexFlush flush = Objects.requireNonNull(index.beginFlush());
+
+            log.truncateAfter(1);
+
+            assertThat(flushed.idCount()).isEqualTo(2);
+            flush.write(disk, FOLDER, 1, sorter);
+            index.endFlush(flush, SortedRun.open(disk, FOLDER, 1));
+            assertThatAllAreFound(log, List.of(TestEntries.id(1)));
+            assertThat(log.searches().findEvent("s", TestEntries.id(2)).count()).isZero();
+        }
+    }
+
     /// The flush runs in the background, while the owner of the bucket repairs an entry.
     @Test
     void eachEntryIsFoundOnceAfterARepairDuringAFlush() throws IOException {

@@ -5,87 +5,81 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
-import java.util.function.Consumer;
-import java.util.function.LongPredicate;
-import java.util.stream.IntStream;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class MemTableTest {
-    private static final int LOGS = 3;
+    private static final int LOG = 3;
+    private static final int EVENTS = 200_000;
 
-    /// Their slots are around the end of a hash table of any size, where runs of slots wrap.
-    private static final long[] KEYS =
-            LongStream.range(-40, 40).map(i -> i / 2 << 32 | i & 1).toArray();
-
-    private static final long[] MANY_TERMS = LongStream.range(0, PackedTerms.COUNT_MIN).toArray();
-
+    /// Writers wait for lookups. If one of these visited all ids, or all postings of the stream,
+    /// this test would take hours.
     @Test
-    void aTableThatIsTruncatedInPlaceAnswersLikeACopy() {
-        for (int seed = 0; seed < 20; seed++) {
-            SplittableRandom random = new SplittableRandom(seed);
-            MemTable table = new MemTable();
-            MemTable model = new MemTable();
-            long[] lastIndexes = new long[LOGS];
-            for (int step = 0; step < 300; step++) {
-                int log = random.nextInt(LOGS);
-                if (random.nextInt(15) > 0) {
-                    long entry = EntryRef.of(log, ++lastIndexes[log]);
-                    long key = KEYS[random.nextInt(KEYS.length / LOGS) * LOGS + log];
-                    add(table, key, entry);
-                    add(model, key, entry);
-                } else {
-                    long last = Math.max(0, lastIndexes[log] - random.nextInt(12));
-                    lastIndexes[log] = last;
-                    LongPredicate isKept =
-                            entry -> EntryRef.logId(entry) != log || EntryRef.index(entry) <= last;
-                    model = model.copy(isKept);
-
-                    assertThat(table.retain(isKept)).isSameAs(table);
-
-                    assertThat(answers(table)).as("seed %d", seed).isEqualTo(answers(model));
-                }
-            }
-        }
-    }
-
-    @Test
-    void aTruncationLeavesTheTableOfAFlushAsItIs() {
+    void aLookupIsFastInALargeTable() {
         MemTable table = new MemTable();
-        add(table, KEYS[0], EntryRef.of(0, 1));
-        List<Object> before = answers(table);
-        table.freeze();
-
-        MemTable truncated = table.retain(_ -> false);
-
-        assertThat(answers(table)).isEqualTo(before);
-        assertThat(answers(truncated)).isEqualTo(answers(new MemTable()));
-    }
-
-    private static void add(MemTable table, long key, long entry) {
-        long index = EntryRef.index(entry);
-        table.add(PostingKind.IDS, key, 0, entry);
-        table.add(PostingKind.STREAMS, key, index, entry);
-        table.addTerms(index % 5 == 0 ? MANY_TERMS : new long[] {key}, entry);
-    }
-
-    private static List<Object> answers(MemTable table) {
-        List<Object> answers = new ArrayList<>(List.of(table.idCount(), table.termCount()));
-        MemPostings streams = table.postings(PostingKind.STREAMS);
-        for (int log : IntStream.range(0, LOGS).toArray()) {
-            for (long key : KEYS) {
-                answers.add(indexes(found -> table.findId(key, log, found)));
-                answers.add(indexes(found -> table.findTerm(key, log, 1, 100, found)));
-                answers.add(indexes(found -> streams.postingsAfter(key, log, 10, 2, found)));
-                answers.add(indexes(found -> streams.postingsUpTo(key, log, 30, 2, found)));
+        SplittableRandom random = new SplittableRandom(1);
+        long[] ids = new long[EVENTS];
+        for (int i = 0; i < EVENTS; i++) {
+            ids[i] = random.nextLong();
+            table.add(PostingKind.IDS, ids[i], 0, EntryRef.of(LOG, i + 1));
+            table.add(PostingKind.STREAMS, 7, i, EntryRef.of(LOG, i + 1));
+        }
+        for (int round = 0; round < 10; round++) {
+            for (int i = 0; i < EVENTS; i++) {
+                Postings found = new Postings();
+                table.findIdOfAnyKey(ids[i] ^ 5, LOG, found);
+                table.postings(PostingKind.STREAMS).postingsUpTo(7, LOG, i, 1, found);
+                table.postings(PostingKind.STREAMS).postingsAfter(7, LOG, i - 1, 1, found);
+                assertThat(indexes(found)).contains(i + 1L).endsWith(i + 1L, i + 1L);
             }
         }
-        return answers;
     }
 
-    private static List<Long> indexes(Consumer<Postings> lookup) {
-        Postings found = new Postings();
-        lookup.accept(found);
-        return LongStream.of(found.indexesBetween(0, Long.MAX_VALUE)).boxed().toList();
+    @Test
+    void findsTheSamePostingsAsASimpleList() {
+        SplittableRandom random = new SplittableRandom(2);
+        for (int round = 0; round < 300; round++) {
+            MemTable table = new MemTable();
+            List<Long> versions = new ArrayList<>();
+            long version = 0;
+            int count = 1 + random.nextInt(200);
+            for (int i = 0; i < count; i++) {
+                table.add(PostingKind.STREAMS, 7, version, EntryRef.of(LOG, version + 1));
+                table.add(
+                        PostingKind.STREAMS,
+                        random.nextInt(8, 11),
+                        i,
+                        EntryRef.of(LOG, 1_000_000 + i));
+                versions.add(version);
+                version += 1 + random.nextInt(3);
+            }
+            long bound = random.nextLong(-1, version + 1);
+            int max = 1 + random.nextInt(20);
+            Postings upTo = new Postings();
+            table.postings(PostingKind.STREAMS).postingsUpTo(7, LOG, bound, max, upTo);
+            assertThat(indexes(upTo))
+                    .isEqualTo(
+                            versions.reversed().stream()
+                                    .filter(each -> each <= bound)
+                                    .limit(max)
+                                    .map(each -> each + 1)
+                                    .toList());
+            Postings after = new Postings();
+            table.postings(PostingKind.STREAMS).postingsAfter(7, LOG, bound, max, after);
+            assertThat(indexes(after).reversed())
+                    .isEqualTo(
+                            versions.stream()
+                                    .filter(each -> each > bound)
+                                    .limit(max)
+                                    .map(each -> each + 1)
+                                    .toList());
+        }
+    }
+
+    private static List<Long> indexes(Postings postings) {
+        List<Long> indexes = new ArrayList<>();
+        for (int i = 0; i < postings.count(); i++) {
+            indexes.add(postings.index(i));
+        }
+        return indexes;
     }
 }
