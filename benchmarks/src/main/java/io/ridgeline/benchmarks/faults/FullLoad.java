@@ -2,7 +2,6 @@ package io.ridgeline.benchmarks.faults;
 
 import io.ridgeline.benchmarks.process.Processes;
 import io.ridgeline.client.RidgelineClient;
-import io.ridgeline.client.RidgelineException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,7 +18,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "benchmarks/run --full-load",
         description =
-                "Saturates three healthy hosts with commands and a group. Needs root, gcc, iproute2, nftables, and disk space for three copies of the events. Exits with 1, and keeps the nodes' files, if a coordinator moves or a command fails.")
+                "Saturates three healthy hosts with commands and a group. Needs root, gcc, iproute2, nftables, and disk space for three copies of the events. Exits with 1, and keeps the nodes' files, if a coordinator moves, a command fails, or the group or a node stops.")
 public final class FullLoad implements Callable<Integer> {
     private static final int CALLERS = 64;
     private static final int EVENTS_PER_STREAM = 10;
@@ -40,7 +39,7 @@ public final class FullLoad implements Callable<Integer> {
     private final LongAdder commands = new LongAdder();
     private final LongAdder deliveries = new LongAdder();
     private final LongAdder failures = new LongAdder();
-    private volatile boolean isMissed;
+    private volatile boolean hasPassed;
 
     private FullLoad() {}
 
@@ -56,7 +55,7 @@ public final class FullLoad implements Callable<Integer> {
         }
         Path work = Files.createTempDirectory(checkout.resolve("benchmarks/target"), "full-load");
         Hosts hosts = new Hosts(checkout, work);
-        hosts.closeAtExit(() -> isMissed);
+        hosts.closeAtExit(() -> !hasPassed);
         hosts.start(Duration.ZERO, false);
         Processes.pause(HAND_BACK);
         RidgelineClient client = hosts.connect();
@@ -70,8 +69,10 @@ public final class FullLoad implements Callable<Integer> {
         System.out.println(
                 "| minute | commands a second | deliveries a second | failed | partitions with a new epoch |");
         System.out.println("| --- | --- | --- | --- | --- |");
+        boolean isMet = true;
         for (int minute = 1; minute <= minutes; minute++) {
             Processes.pause(Duration.ofMinutes(1));
+            hosts.requireAllRunning();
             Map<Integer, Long> before = epochs;
             epochs = epochs(client);
             long moved =
@@ -80,14 +81,14 @@ public final class FullLoad implements Callable<Integer> {
                             .count();
             long failed = failures.sumThenReset();
             long succeeded = commands.sumThenReset();
-            if (moved + failed > 0 || succeeded == 0) {
-                isMissed = true;
-            }
+            long delivered = deliveries.sumThenReset();
+            isMet &= moved + failed == 0 && succeeded > 0 && delivered > 0;
             System.out.printf(
                     "| %d | %,d | %,d | %,d | %d |%n",
-                    minute, succeeded / 60, deliveries.sumThenReset() / 60, failed, moved);
+                    minute, succeeded / 60, delivered / 60, failed, moved);
         }
-        return isMissed ? 1 : 0;
+        hasPassed = isMet;
+        return isMet ? 0 : 1;
     }
 
     private void runCommands(RidgelineClient client, String prefix) {
@@ -95,8 +96,8 @@ public final class FullLoad implements Callable<Integer> {
             try {
                 Applications.command(client, prefix + number / EVENTS_PER_STREAM, DATA);
                 commands.increment();
-            } catch (RidgelineException e) {
-                System.err.println("a command has failed: " + e.getMessage());
+            } catch (RuntimeException e) {
+                System.err.println("a command has failed: " + e);
                 failures.increment();
             }
         }

@@ -106,6 +106,14 @@ final class Hosts {
         return Objects.requireNonNull(nodes.get(host));
     }
 
+    void requireAllRunning() throws IOException {
+        for (int host : Network.HOSTS) {
+            if (!node(host).isAlive()) {
+                throw new IOException("n" + host + " has ended; see " + file(host, "log"));
+            }
+        }
+    }
+
     Network network() {
         return network;
     }

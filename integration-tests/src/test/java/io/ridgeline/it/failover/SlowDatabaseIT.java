@@ -74,6 +74,8 @@ class SlowDatabaseIT {
                 network.heal();
                 eventually(
                         cluster, () -> assertThat(Findings.diagnoses(cluster.node(1))).isEmpty());
+                load.finish();
+                assertThat(load.failures()).isEmpty();
             }
         }
     }
