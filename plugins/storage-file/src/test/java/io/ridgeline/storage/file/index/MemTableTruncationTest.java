@@ -16,7 +16,7 @@ class MemTableTruncationTest {
 
     /// Their slots are around the end of a hash table of any size, where runs of slots wrap.
     private static final long[] KEYS =
-            LongStream.range(-40, 40).map(i -> i >> 1 << 32 | i & 1).toArray();
+            LongStream.range(-40, 40).map(i -> ((i >> 1) << 32) | (i & 1)).toArray();
 
     private static final long[] MANY_TERMS = LongStream.range(0, PackedTerms.COUNT_MIN).toArray();
 
