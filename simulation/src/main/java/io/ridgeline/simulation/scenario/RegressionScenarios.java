@@ -136,8 +136,7 @@ final class RegressionScenarios {
         require(
                 driver.status(b).replicas().stream()
                         .anyMatch(each ->
-                                each.node().equals(c.id())
-                                        && each.degraded() != Degradation.NONE),
+                                each.node().equals(c.id()) && each.degraded() != Degradation.NONE),
                 "only replicas that acknowledge count as intact",
                 driver.status(b).toString());
         driver.crash(c);
