@@ -227,8 +227,10 @@ final class MessageScenarios {
         driver.await("second coordinator", 10, () -> driver.coordinates(c));
         driver.appendAcknowledged(c);
         driver.appendAcknowledged(c);
+        // Repeated writes must not arrive before the second sync has begun, either.
+        driver.run(1);
         driver.endHolds();
-        driver.run(6);
+        driver.run(5);
         driver.heal();
     }
 
