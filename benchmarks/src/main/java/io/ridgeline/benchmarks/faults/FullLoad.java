@@ -39,6 +39,7 @@ public final class FullLoad implements Callable<Integer> {
     private final LongAdder commands = new LongAdder();
     private final LongAdder deliveries = new LongAdder();
     private final LongAdder failures = new LongAdder();
+    private volatile boolean isOver;
     private volatile boolean hasPassed;
 
     private FullLoad() {}
@@ -87,12 +88,15 @@ public final class FullLoad implements Callable<Integer> {
                     "| %d | %,d | %,d | %,d | %d |%n",
                     minute, succeeded / 60, delivered / 60, failed, moved);
         }
+        isOver = true;
+        // The last commands end before the nodes do.
+        Processes.pause(Duration.ofSeconds(1));
         hasPassed = isMet;
         return isMet ? 0 : 1;
     }
 
     private void runCommands(RidgelineClient client, String prefix) {
-        for (long number = 0; ; number++) {
+        for (long number = 0; !isOver; number++) {
             try {
                 Applications.command(client, prefix + number / EVENTS_PER_STREAM, DATA);
                 commands.increment();
