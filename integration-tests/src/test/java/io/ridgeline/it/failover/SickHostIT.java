@@ -27,7 +27,6 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -80,12 +79,7 @@ class SickHostIT {
     }
 
     private static void eventually(ThrowingRunnable assertion) {
-        cluster.logOnFailure(() ->
-                Awaitility.await()
-                        .atMost(PATIENCE)
-                        .pollInterval(Duration.ofMillis(250))
-                        .ignoreExceptions()
-                        .untilAsserted(assertion));
+        cluster.eventually(PATIENCE, assertion);
     }
 
     /// Waits until all hosts are well, and lets one coordinate everything.

@@ -14,8 +14,6 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
-import org.awaitility.Awaitility;
-import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -47,8 +45,8 @@ class SlowDatabaseIT {
             try (RidgelineClient client =
                             RidgelineClient.builder().servers(cluster.addresses()).build();
                     ClusterLoad load = ClusterLoad.start(cluster.addresses(), 8, PATIENCE)) {
-                eventually(
-                        cluster,
+                cluster.eventually(
+                        PATIENCE,
                         () -> {
                             assertThat(Findings.diagnoses(cluster.node(1))).isEmpty();
                             client.partitions()
@@ -59,8 +57,8 @@ class SlowDatabaseIT {
 
                 network.slow(DATABASE, 1, DELAY_MILLIS);
 
-                eventually(
-                        cluster,
+                cluster.eventually(
+                        PATIENCE,
                         () -> {
                             assertThat(Findings.diagnoses(cluster.node(1)))
                                     .singleElement()
@@ -72,8 +70,8 @@ class SlowDatabaseIT {
                         });
                 load.awaitMore(200);
                 network.heal();
-                eventually(
-                        cluster, () -> assertThat(Findings.diagnoses(cluster.node(1))).isEmpty());
+                cluster.eventually(
+                        PATIENCE, () -> assertThat(Findings.diagnoses(cluster.node(1))).isEmpty());
                 load.finish();
                 assertThat(load.failures()).isEmpty();
             }
@@ -87,14 +85,5 @@ class SlowDatabaseIT {
                         "jdbc:postgresql://127.0.0.1:" + port + "/postgres")
                 .with("ridgeline.storage.postgres.username", "postgres")
                 .with("ridgeline.storage.postgres.schema", "n" + node);
-    }
-
-    private static void eventually(LocalCluster cluster, ThrowingRunnable assertion) {
-        cluster.logOnFailure(() ->
-                Awaitility.await()
-                        .atMost(PATIENCE)
-                        .pollInterval(Duration.ofMillis(250))
-                        .ignoreExceptions()
-                        .untilAsserted(assertion));
     }
 }

@@ -45,7 +45,6 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.assertj.core.groups.Tuple;
-import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -119,12 +118,7 @@ class MonitoringIT {
     }
 
     private static void eventually(ThrowingRunnable assertion) {
-        cluster.logOnFailure(() ->
-                Awaitility.await()
-                        .atMost(PATIENCE)
-                        .pollInterval(Duration.ofMillis(250))
-                        .ignoreExceptions()
-                        .untilAsserted(assertion));
+        cluster.eventually(PATIENCE, assertion);
     }
 
     private static Cli cli() {

@@ -26,6 +26,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.awaitility.core.ThrowingRunnable;
 import org.jspecify.annotations.Nullable;
 
 /// A cluster of local processes, named `n1`, `n2` and so on. Each node keeps its identity, ports,
@@ -430,6 +431,16 @@ public final class LocalCluster implements AutoCloseable {
                 .filter(number -> member(number).node != null)
                 .findFirst()
                 .orElseThrow();
+    }
+
+    /// Repeats a test until it passes, whatever it throws, and prints the logs if it does not.
+    public void eventually(Duration patience, ThrowingRunnable test) {
+        logOnFailure(() ->
+                Awaitility.await()
+                        .atMost(patience)
+                        .pollInterval(Duration.ofMillis(250))
+                        .ignoreExceptions()
+                        .untilAsserted(test));
     }
 
     /// Runs a test, and prints the logs of all nodes if it fails.

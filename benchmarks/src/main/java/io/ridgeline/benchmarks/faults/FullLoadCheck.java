@@ -6,6 +6,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.LongAdder;
@@ -19,7 +21,7 @@ import picocli.CommandLine.Option;
         name = "benchmarks/run --full-load",
         description =
                 "Saturates three healthy hosts with commands and a group. Needs root, gcc, iproute2, nftables, and disk space for three copies of the events. Exits with 1, and keeps the nodes' files, if a coordinator moves, a command fails, or the group or a node stops.")
-public final class FullLoad implements Callable<Integer> {
+public final class FullLoadCheck implements Callable<Integer> {
     private static final int CALLERS = 64;
     private static final int EVENTS_PER_STREAM = 10;
     private static final String DATA = "x".repeat(256);
@@ -42,14 +44,14 @@ public final class FullLoad implements Callable<Integer> {
     private volatile boolean isOver;
     private volatile boolean hasPassed;
 
-    private FullLoad() {}
+    private FullLoadCheck() {}
 
     public static void main(String[] arguments) {
-        System.exit(new CommandLine(new FullLoad()).execute(arguments));
+        System.exit(new CommandLine(new FullLoadCheck()).execute(arguments));
     }
 
     @Override
-    public Integer call() throws IOException {
+    public Integer call() throws IOException, InterruptedException {
         if (minutes < 1) {
             System.err.println("--minutes must be at least 1");
             return 2;
@@ -62,9 +64,10 @@ public final class FullLoad implements Callable<Integer> {
         RidgelineClient client = hosts.connect();
         Map<Integer, Long> epochs = epochs(client);
         var _ = client.group("projection").start(_ -> deliveries.increment());
+        List<Thread> callers = new ArrayList<>();
         for (int caller = 0; caller < CALLERS; caller++) {
             String prefix = "caller-" + caller + "-";
-            Thread.startVirtualThread(() -> runCommands(client, prefix));
+            callers.add(Thread.startVirtualThread(() -> runCommands(client, prefix)));
         }
 
         System.out.println(
@@ -89,10 +92,11 @@ public final class FullLoad implements Callable<Integer> {
                     minute, succeeded / 60, delivered / 60, failed, moved);
         }
         isOver = true;
-        // The last commands end before the nodes do.
-        Processes.pause(Duration.ofSeconds(1));
-        hasPassed = isMet;
-        return isMet ? 0 : 1;
+        for (Thread caller : callers) {
+            caller.join();
+        }
+        hasPassed = isMet && failures.sum() == 0;
+        return hasPassed ? 0 : 1;
     }
 
     private void runCommands(RidgelineClient client, String prefix) {
