@@ -30,6 +30,9 @@ import io.ridgeline.it.process.TestEnvironment;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.HashSet;
+import java.util.concurrent.CompletableFuture;
+import io.ridgeline.client.Group;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -301,6 +304,47 @@ class WorkQueuesIT {
                 .isEqualTo("stream");
         assertThatThrownBy(() -> client.group("pinned").byEvent().create())
                 .hasMessageContaining("another definition (by event with affinity stream");
+    }
+
+    /// The leader searches once a second, and counts parked events as they are reported.
+    @Test
+    void anEventThatIsParkedAfterASearchCountsOnceInTheLag() {
+        append("counted", 100);
+        Group group =
+                client.group("work--counted")
+                        .source(Source.stream("counted"))
+                        .byEvent()
+                        .attempts(1);
+        group.create();
+        until(() -> assertThat(status("counted").lagEvents()).hasValue(100));
+        CompletableFuture<Boolean> release = new CompletableFuture<>();
+        Set<Long> lags = new HashSet<>();
+
+        try (GroupMember _ =
+                group.concurrency(2)
+                        .listener(new GroupMember.Listener() {})
+                        .start(event -> {
+                            if (event.version() < 99) {
+                                throw new IllegalStateException("no mail server");
+                            }
+                            release.join();
+                        })) {
+            try {
+                Awaitility.await()
+                        .atMost(PATIENCE)
+                        .pollInSameThread()
+                        .pollInterval(Duration.ofMillis(10))
+                        .until(() -> {
+                            GroupStatus status = status("counted");
+                            status.lagEvents().ifPresent(lags::add);
+                            return status.parkedStreams() >= 50;
+                        });
+            } finally {
+                release.complete(true);
+            }
+        }
+
+        assertThat(lags).containsExactly(100L);
     }
 
     /// The limit is reached with `-Dit.parked=100000`. This test comes last, since it kills the

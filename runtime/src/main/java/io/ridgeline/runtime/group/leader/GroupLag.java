@@ -30,6 +30,12 @@ final class GroupLag {
     private LagSearch.@Nullable Lag lag;
     private LagSearch.@Nullable Lag parkedLag;
     private int lagRewinds;
+
+    /// The events of a group by event that were parked or being retried when the search for [#lag]
+    /// began, and those when the latest search began.
+    private int lagParked;
+
+    private int searchedParked;
     private long cutShortSearches;
     private long searchedAtNanos;
     private long searchedRemovals;
@@ -72,12 +78,14 @@ final class GroupLag {
         isOutdated = false;
         searchedRemovals = watcher.removals();
         searchedAtNanos = nowNanos;
+        searchedParked = singleParkedEvents();
     }
 
     void onSearched(LagSearch.Lag found, LagSearch.@Nullable Lag inParked, int rewinds) {
         parkedLag = inParked;
         lag = found;
         lagRewinds = rewinds;
+        lagParked = searchedParked;
         // On a busy node, a search can run out of time although the lag is small enough to count.
         boolean isCutShort = isCutShort(found) || (inParked != null && isCutShort(inParked));
         cutShortSearches = isCutShort ? cutShortSearches + 1 : 0;
@@ -115,6 +123,17 @@ final class GroupLag {
         return parkedLag.isComplete() ? parkedLag.events() : Math.max(streams, parkedLag.events());
     }
 
+    private int singleParkedEvents() {
+        return group.parkedEvents().parkedCount() + group.parkedEvents().retryingCount();
+    }
+
+    /// {@return the events that wait, with the parked ones} The search has counted those that were
+    /// parked after it.
+    private long withParked(long events) {
+        long countedTwice = Math.clamp(singleParkedEvents() - lagParked, 0, events);
+        return events + parkedEvents() - countedTwice;
+    }
+
     private int retryingStreams() {
         return group.retryingCount();
     }
@@ -140,7 +159,7 @@ final class GroupLag {
         long events = lagEvents();
         double seconds = Math.max(1, (nowNanos - older.atNanos()) / 1e9);
         status.setLagKnown(events >= 0)
-                .setLagEvents(events < 0 ? 0 : events + parkedEvents())
+                .setLagEvents(events < 0 ? 0 : withParked(events))
                 .setParkedEvents(events < 0 ? 0 : parkedEvents())
                 .setRetryingStreams(retryingStreams())
                 .setEventsPerSecond((group.handledEvents() - older.handledEvents()) / seconds);
