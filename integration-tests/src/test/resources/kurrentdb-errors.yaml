@@ -230,6 +230,16 @@
   go: Unknown
   rust: Grpc ResourceExhausted
 
+- situation: A node has no memory for a subscription
+  stage: OUT_OF_MEMORY
+  call: {operation: subscribe-to-all, regex: Kept}
+  says: RIDGELINE_HEAP
+  java: StatusRuntimeException RESOURCE_EXHAUSTED
+  node: UnknownError
+  python: GrpcError
+  go: Unknown
+  rust: Grpc ResourceExhausted
+
 # Invalid requests, and features that Ridgeline lacks
 
 - situation: An append to a system stream
@@ -450,6 +460,57 @@
   rust: IllegalStateError("Persistent subscription has dropped")
 
 # Failures of nodes
+
+- situation: A read meets a damaged event
+  stage: DAMAGED
+  call: {operation: read, stream: damaged}
+  says: damaged
+  java: StatusRuntimeException DATA_LOSS
+  node: UnavailableError, without the message
+  python: GrpcError
+  go: Unknown
+  rust: ServerError
+
+- situation: The node of a subscription falls sick
+  stage: SICK
+  open: true
+  call: {operation: subscribe}
+  says: is not well
+  java: StatusRuntimeException UNAVAILABLE
+  node: UnavailableError
+  python: ServiceUnavailableError
+  go: Unavailable
+  rust: ServerError
+
+- situation: A sick node redirects an append
+  stage: SICK
+  call: {operation: append, stream: other}
+  # The client for Node.js does not ask for the leader, and that for Python repeats the call by itself.
+  java: NotLeaderException
+  node: ok
+  python: ok
+  go: NotLeader
+  rust: NotLeaderException
+
+- situation: An append meets a full disk
+  stage: DISK_FULL
+  call: {operation: append, stream: other}
+  says: is full
+  java: StatusRuntimeException RESOURCE_EXHAUSTED
+  node: UnknownError
+  python: BadRequestError
+  go: Unknown
+  rust: Grpc ResourceExhausted
+
+- situation: An append to several streams meets a full disk
+  stage: DISK_FULL
+  call: {operation: multi-append, streams: [a, b]}
+  says: is full
+  java: StatusRuntimeException RESOURCE_EXHAUSTED
+  node: UnknownError
+  python: GrpcError
+  go: Unknown
+  rust: not applicable
 
 - situation: The node of a subscription is killed
   stage: KILLED

@@ -27,6 +27,7 @@ type call struct {
 
 var codeNames = map[kurrentdb.ErrorCode]string{
 	kurrentdb.ErrorCodeUnknown:                       "Unknown",
+	kurrentdb.ErrorCodeNotLeader:                     "NotLeader",
 	kurrentdb.ErrorCodeUnsupportedFeature:            "UnsupportedFeature",
 	kurrentdb.ErrorCodeDeadlineExceeded:              "DeadlineExceeded",
 	kurrentdb.ErrorCodeUnauthenticated:               "Unauthenticated",

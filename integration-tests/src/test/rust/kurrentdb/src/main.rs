@@ -95,6 +95,7 @@ impl Call {
             Ok(()) => self.answer("ok", ""),
             Err(Error::Grpc { code, message }) => self.answer(&format!("Grpc {code:?}"), &message),
             Err(Error::ServerError(message)) => self.answer("ServerError", &message),
+            Err(Error::NotLeaderException(_)) => self.answer("NotLeaderException", ""),
             Err(error) => self.answer(&format!("{error:?}"), &error.to_string()),
         }
     }

@@ -2,6 +2,7 @@ package io.ridgeline.it.kurrentdb.errors;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.abort;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.junit.jupiter.api.DynamicContainer.dynamicContainer;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
@@ -87,7 +88,7 @@ class ClientErrorsIT {
         return dynamicTest(
                 row.name(),
                 () ->
-                        assertThat(results.get(cell))
+                        assertThat(answersOf(cell, results))
                                 .allSatisfy(answer ->
                                         assertThat(row.describe(answer))
                                                 .as(
@@ -96,5 +97,14 @@ class ClientErrorsIT {
                                                         cell.language().key(),
                                                         answer.message())
                                                 .isIn(row.expected(cell.language()))));
+    }
+
+    private static List<Answer> answersOf(
+            TableRun.Cell cell, Map<TableRun.Cell, List<Answer>> results) {
+        Stage stage = cell.situation().stage();
+        assumeTrue(
+                results.containsKey(cell) || !stage.needsFullDisk(),
+                "only root can mount a disk to fill");
+        return results.get(cell);
     }
 }

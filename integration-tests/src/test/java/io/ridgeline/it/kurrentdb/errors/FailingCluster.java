@@ -2,6 +2,7 @@ package io.ridgeline.it.kurrentdb.errors;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kurrent.dbclient.CreatePersistentSubscriptionToStreamOptions;
 import io.kurrent.dbclient.EventData;
@@ -19,10 +20,21 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.UUID;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import io.ridgeline.api.v1.SubscribeRequest;
+import io.ridgeline.api.v1.EventStoreGrpc.EventStoreBlockingStub;
+import io.ridgeline.it.process.Findings;
+import io.ridgeline.it.process.Node;
+import io.ridgeline.it.process.SegmentFiles;
+import io.ridgeline.it.process.TmpfsDisk;
 import org.awaitility.Awaitility;
 
 /// Three nodes with logins and TLS, which have the data that the table names, and go through the
-/// [Stage]s.
+/// [Stage]s. A single node beside them serves the stages that replicas would hide, or not survive.
 final class FailingCluster implements AutoCloseable {
     static final String ADMIN = "root";
     static final Duration PATIENCE = Duration.ofMinutes(1);
@@ -32,10 +44,15 @@ final class FailingCluster implements AutoCloseable {
     private static final int SECOND = 2;
     private static final int LAST = 3;
 
+    /// Less than the 6 MiB that a node with these segments keeps for deleting.
+    private static final int FREE_BYTES = 5 << 20;
+
     private final Map<String, String> logins = new HashMap<>();
     private final JavaClient setup = new JavaClient();
     private final Certificates certificates;
     private final LocalCluster cluster;
+    private final LocalCluster single;
+    private final Map<Integer, TmpfsDisk> disks = new HashMap<>();
     private final String adminToken;
 
     FailingCluster(Path folder) {
@@ -47,25 +64,41 @@ final class FailingCluster implements AutoCloseable {
         logins.put("stranger", ADMIN + ":wrong@");
         logins.put("anonymous", "");
         certificates = new Certificates(folder, "unused");
+        UnaryOperator<Node.Launcher> secured =
+                node ->
+                        certificates
+                                .configure(node)
+                                .without("ridgeline.tls.reload")
+                                .with("ridgeline.partitions", "1")
+                                .with("ridgeline.storage.file.segment-size", "2M")
+                                .with("ridgeline.auth.users", users.toString())
+                                .trusting(certificates.authority())
+                                .loggingIn(adminToken);
+        single =
+                LocalCluster.of(
+                        folder.resolve("single"),
+                        1,
+                        node ->
+                                secured.apply(node)
+                                        .with("ridgeline.storage.file.cache-size", "0")
+                                        .environment("RIDGELINE_HEAP", "128m"));
         cluster =
                 LocalCluster.of(
                         folder.resolve("nodes"),
                         3,
                         node ->
-                                certificates
-                                        .configure(node)
-                                        .without("ridgeline.tls.reload")
+                                secured.apply(node)
                                         .withoutHandBack()
-                                        .withoutHandOver()
-                                        .with("ridgeline.partitions", "1")
                                         .with("ridgeline.limits.event-bytes", "4K")
                                         .with("ridgeline.limits.transaction-bytes", "64K")
                                         .with("ridgeline.limits.transaction-events", "20")
-                                        .with("ridgeline.auth.users", users.toString())
                                         .with("ridgeline.schema.validation", "enforce")
                                         .with(
                                                 "ridgeline.limits.subscriptions",
                                                 Integer.toString(SUBSCRIPTIONS_MAX)));
+        cluster.launcher(FIRST).withoutHandOver();
+        cluster.launcher(SECOND).with("ridgeline.kurrentdb.redirects", "true");
+        cluster.launcher(LAST).withoutHandOver();
         // Shortens the time for which it repeats calls without a quorum.
         cluster.launcher(LAST)
                 .with("ridgeline.timings.write-timeout", "2s")
@@ -80,7 +113,12 @@ final class FailingCluster implements AutoCloseable {
 
     /// Starts the nodes, and stores the data.
     void start() {
+        for (int node : List.of(FIRST, SECOND)) {
+            TmpfsDisk.mount(cluster.disk(node), 64).ifPresent(disk -> disks.put(node, disk));
+        }
+        single.launch(FIRST);
         cluster.start();
+        single.awaitReady(FIRST);
         try (RidgelineClient client = ridgeline(address(FIRST))) {
             client.schemas()
                     .register("Checked", SchemaDefinition.jsonSchema("{\"type\": \"string\"}"));
@@ -121,7 +159,8 @@ final class FailingCluster implements AutoCloseable {
 
     /// {@return the connection string for the one node that clients use in a stage}
     String url(String user, Stage stage) {
-        return url(user, address(nodeOf(stage)));
+        boolean isSingle = stage == Stage.DAMAGED || stage == Stage.OUT_OF_MEMORY;
+        return url(user, isSingle ? single.addresses() : address(nodeOf(stage)));
     }
 
     /// {@return the connection string for all nodes}
@@ -140,10 +179,14 @@ final class FailingCluster implements AutoCloseable {
 
     private int nodeOf(Stage stage) {
         return switch (stage) {
-            case HEALTHY, REMOVED, KILLED -> FIRST;
-            case STOPPED -> SECOND;
+            case DAMAGED, OUT_OF_MEMORY, HEALTHY, DISK_FULL, REMOVED, KILLED -> FIRST;
+            case SICK, STOPPED -> SECOND;
             case OVERLOADED, NO_QUORUM, FROZEN, DOWN -> LAST;
         };
+    }
+
+    boolean canEnter(Stage stage) {
+        return !stage.needsFullDisk() || disks.size() == 2;
     }
 
     /// Brings about a stage, after all earlier ones.
@@ -152,12 +195,53 @@ final class FailingCluster implements AutoCloseable {
         switch (stage) {
             case HEALTHY -> {}
             case OVERLOADED -> useUpSubscriptions();
-            case REMOVED -> removeUserAndGroups();
+            case DAMAGED -> damageAnEvent();
+            case OUT_OF_MEMORY -> useUpMemory();
+            case SICK, DISK_FULL -> {
+                disks.get(node).fillExcept(FREE_BYTES);
+                Findings.awaitSick(cluster.node(node), "its disk is full");
+            }
+            case REMOVED -> {
+                freeDisks();
+                removeUserAndGroups();
+            }
             case KILLED, DOWN -> cluster.kill(node);
             case STOPPED -> assertThat(cluster.terminate(node).exit()).isZero();
             case NO_QUORUM -> awaitNoQuorum(node);
             case FROZEN -> cluster.pause(node);
         }
+    }
+
+    private void damageAnEvent() {
+        String data = UUID.randomUUID().toString();
+        try (RidgelineClient client = ridgeline(single.addresses())) {
+            client.append("damaged").event("Victim", data).send();
+            client.append("kept").event("Kept", "{}").event("Kept", "x".repeat(300_000)).send();
+            assertThat(SegmentFiles.damage(single.node(FIRST).data(), data)).isOne();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /// The subscriptions stay open until the node stops.
+    private void useUpMemory() {
+        Node node = single.node(FIRST);
+        SubscribeRequest request =
+                SubscribeRequest.newBuilder()
+                        .setAll(
+                                SubscribeRequest.AllSource.newBuilder()
+                                        .setEnd(SubscribeRequest.End.getDefaultInstance()))
+                        .build();
+        EventStoreBlockingStub store = node.events().withDeadline(null);
+        assertThatThrownBy(() ->
+                        IntStream.range(0, 20_000).forEach(_ -> store.subscribe(request).next()))
+                .hasMessageContainingAll("RESOURCE_EXHAUSTED", "RIDGELINE_HEAP");
+    }
+
+    private void freeDisks() {
+        disks.values().forEach(TmpfsDisk::free);
+        cluster.eventually(
+                PATIENCE, () -> assertThat(cluster.nodes()).flatMap(Findings::diagnoses).isEmpty());
     }
 
     private void useUpSubscriptions() {
@@ -193,12 +277,14 @@ final class FailingCluster implements AutoCloseable {
 
     /// {@return the logs of the nodes}
     String logs() {
-        return cluster.logs();
+        return cluster.logs() + single.logs();
     }
 
     @Override
     public void close() {
         cluster.close();
+        single.close();
+        disks.values().forEach(TmpfsDisk::close);
         setup.close();
     }
 }

@@ -36,7 +36,7 @@ record Situation(JsonNode row) {
 
     /// {@return whether the client must connect while all nodes run}
     boolean connectsEarly() {
-        return failsOver() || stage().compareTo(Stage.NO_QUORUM) >= 0;
+        return failsOver() || stage() == Stage.SICK || stage().compareTo(Stage.NO_QUORUM) >= 0;
     }
 
     String name() {

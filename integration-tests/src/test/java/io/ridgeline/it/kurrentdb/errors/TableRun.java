@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 
 /// Takes a cluster through its stages, and has all clients make the calls of each.
@@ -27,7 +28,8 @@ final class TableRun {
         this.clients = clients;
     }
 
-    /// {@return the answer for each cell; for a failover, all errors before the success}
+    /// {@return the answer for each cell; for a failover, all errors before the success} The cells
+    /// of a stage that the cluster cannot enter are missing.
     static Map<Cell, List<Answer>> of(
             List<Situation> table, FailingCluster cluster, Map<Language, PublishedClient> clients) {
         TableRun run = new TableRun(cluster, clients);
@@ -38,7 +40,7 @@ final class TableRun {
     private void run(List<Situation> table) {
         table.stream().filter(Situation::connectsEarly).forEach(this::connect);
         Map<Cell, ClientCall> overloaded = new HashMap<>();
-        for (Stage stage : Stage.values()) {
+        for (Stage stage : Stream.of(Stage.values()).filter(cluster::canEnter).toList()) {
             List<Situation> rows = table.stream().filter(each -> each.stage() == stage).toList();
             Map<Cell, ClientCall> open = begin(rows, Situation::isOpenBefore);
             open.forEach((cell, call) ->
@@ -48,8 +50,8 @@ final class TableRun {
             cluster.enter(stage);
             finish(open);
             switch (stage) {
-                // The node repeats these calls for ten seconds, which the next stage uses.
-                case OVERLOADED -> overloaded.putAll(begin(rows, _ -> true));
+                // The node repeats these calls for ten seconds, which the next stages use.
+                case OUT_OF_MEMORY, OVERLOADED -> overloaded.putAll(begin(rows, _ -> true));
                 case HEALTHY -> {
                     // One at a time, since some errors end all appends of a client.
                     rows.forEach(row -> finish(begin(List.of(row), _ -> true)));
