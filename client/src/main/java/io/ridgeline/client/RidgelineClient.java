@@ -211,6 +211,25 @@ public final class RidgelineClient implements AutoCloseable {
         return new AppendAcross(feeds, List.of(parts));
     }
 
+    /// Appends separate transactions that follow each other in the cluster order, with one disk
+    /// sync for all, and waits for that. It is meant for copying events from another store.
+    ///
+    /// Like a short write, it may take only the first ones: it stops at one that fails, has to
+    /// wait, or has another coordinator or bucket. Pass the rest to the next call.
+    ///
+    /// If a coordinator changes during the call, a transaction may be lost although later ones of
+    /// other partitions have taken effect. Its repeat then gets a higher
+    /// [ordinal][AppendResult#lastOrdinal] than those. Transactions of one key keep their order.
+    ///
+    /// @param appends 1 to 4,096, complete but not sent, and together as large as one transaction
+    ///   at most
+    /// @return the results of the first ones, at least one; the outcome of the others is unknown
+    /// @throws RidgelineException if the first one fails, like [Append#send]
+    /// @throws IllegalArgumentException if the list is empty
+    public List<AppendResult> appendInOrder(List<Append> appends) {
+        return AppendInOrder.send(feeds, List.copyOf(appends));
+    }
+
     /// {@return an appender for many transactions, with up to 1,024 in flight}
     public Appender appender() {
         return appender(1_024, Appender.Recovery.NONE);

@@ -49,6 +49,7 @@ public final class Comparison implements Callable<Integer> {
                     Map.entry("--order", List.of("--seconds", "--previous")),
                     Map.entry("--groups", List.of("--seconds")),
                     Map.entry("--snapshots", List.of("--seconds")),
+                    Map.entry("--kurrentdb", List.of()),
                     Map.entry("--bulk", List.of("--seconds")),
                     Map.entry("--http", List.of("--seconds", "--warm-up")),
                     Map.entry("--searches", List.of("--in-postgres")),
@@ -207,6 +208,12 @@ public final class Comparison implements Callable<Integer> {
     boolean onlyBulk;
 
     @Option(
+            names = "--kurrentdb",
+            description =
+                    "Only measure the replay of a category, and imports from KurrentDB. Prints a table.")
+    boolean onlyKurrentDb;
+
+    @Option(
             names = "--previous",
             paramLabel = "CHECKOUT",
             description =
@@ -316,6 +323,10 @@ public final class Comparison implements Callable<Integer> {
         }
         if (onlyBulk) {
             inNewFolder((_, folder) -> System.out.print(BulkTable.measure(root, folder, seconds)));
+        }
+        if (onlyKurrentDb) {
+            inNewFolder(
+                    (_, folder) -> System.out.print(new KurrentDbTable(root, folder).measure()));
         }
         if (onlyOrder) {
             inNewFolder((_, folder) ->

@@ -37,6 +37,7 @@ public final class PerformanceReport {
                                     List.of("KurrentDB's protocol", "gRPC", "HTTP"))),
                     new Section("bulk", "--bulk --seconds 3", null),
                     new Section("snapshots", "--snapshots --seconds 2", null),
+                    new Section("kurrentdb", "--kurrentdb", null),
                     new Section("groups", "--groups --seconds 2", null),
                     new Section(
                             "faults",

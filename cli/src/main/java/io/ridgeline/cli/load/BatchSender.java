@@ -3,6 +3,8 @@ package io.ridgeline.cli.load;
 import io.ridgeline.admin.input.InputEvent;
 import io.ridgeline.api.forms.ErrorKinds;
 import io.ridgeline.client.Append;
+import io.ridgeline.client.AppendResult;
+import io.ridgeline.cli.output.UserError;
 import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.Expect;
 import io.ridgeline.client.Outcome;
@@ -34,6 +36,9 @@ final class BatchSender {
             Set.of(ErrorCode.INVALID_REQUEST, ErrorCode.TOO_LARGE, ErrorCode.SCHEMA_MISMATCH);
     private static final CompletableFuture<Boolean> DONE = CompletableFuture.completedFuture(true);
 
+    /// A node takes a message of this size whatever its limit on transactions is.
+    private static final long RUN_BYTES_MAX = 1 << 20;
+
     private final RidgelineClient client;
     private final boolean mayBeResent;
     private final boolean expectsVersions;
@@ -44,6 +49,9 @@ final class BatchSender {
     private final AtomicLong stored = new AtomicLong();
     private final AtomicLong duplicates = new AtomicLong();
     private final AtomicReference<@Nullable Stopped> stopped = new AtomicReference<>();
+
+    /// The number of transactions for one call in order: twice as many as the node has taken.
+    private int runLength = 2;
 
     /// The failure that has ended an import.
     static final class Stopped extends RuntimeException {
@@ -109,6 +117,62 @@ final class BatchSender {
                                 var _ = ended.completeAsync(() -> true);
                             }
                         });
+    }
+
+    /// Stores transactions after all earlier ones and in their order, many with one disk sync.
+    ///
+    /// @throws Stopped if one has failed
+    void sendInOrder(List<Batch> batches) throws InterruptedException {
+        for (int next = 0; next < batches.size(); ) {
+            drain();
+            requireRunning();
+            List<Batch> run = nextRun(batches.subList(next, batches.size()));
+            int done = storeInOrder(run);
+            if (done == 0) {
+                // Alone, it is repeated, split or refused like any other.
+                send(run.getFirst());
+                done = 1;
+            }
+            next += done;
+            runLength = done < run.size() ? 2 * done : Math.max(runLength, 2 * done);
+        }
+    }
+
+    private List<Batch> nextRun(List<Batch> waiting) {
+        int length = 1;
+        long bytes = waiting.getFirst().bytes();
+        while (length < Math.min(runLength, waiting.size())) {
+            bytes += waiting.get(length).bytes();
+            if (bytes > RUN_BYTES_MAX) {
+                break;
+            }
+            length++;
+        }
+        return waiting.subList(0, length);
+    }
+
+    /// {@return the number of transactions, from the first, that are known to be stored}
+    private int storeInOrder(List<Batch> run) {
+        List<AppendResult> results;
+        try {
+            results =
+                    client.appendInOrder(
+                            run.stream()
+                                    .map(each -> each.toAppend(client, expectsVersions))
+                                    .toList());
+        } catch (RidgelineException e) {
+            if (e.code() == ErrorCode.UNKNOWN_METHOD) {
+                throw new UserError(
+                        e.code().name(),
+                        "--pipelined needs nodes of release 0.4 or later; import without it",
+                        Map.of());
+            }
+            return 0;
+        }
+        for (int i = 0; i < results.size(); i++) {
+            count(run.get(i).lines().size(), results.get(i).isDuplicate());
+        }
+        return results.size();
     }
 
     /// Waits for all answers.

@@ -14,6 +14,12 @@ import java.util.Arrays;
 import java.util.Deque;
 import java.util.HexFormat;
 import java.util.Iterator;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.Map;
+import java.util.UUID;
+import io.ridgeline.client.EventIterator;
+import io.ridgeline.client.Source;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -23,15 +29,28 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads imported events back, and compares their number and checksums with those of the source.
 ///
-/// It looks events up by id, so it needs little memory, and other events in the cluster do not
-/// matter.
+/// It reads the part of the cluster order that should have them, and looks up the missing ones by
+/// id. So it needs little memory, and other events in the cluster do not matter.
 public final class ImportCheck {
     private static final int LOOKUPS_IN_FLIGHT = 64;
+    private static final int SCANNED_EVENTS_MIN = 1_000;
+
+    /// A scan reads at most this many events for each one that it looks for.
+    private static final long SCAN_FACTOR = 2;
+
+    private record KeyedId(String partitionKey, UUID id) {}
+
+    /// The stored copy of an event.
+    @SuppressWarnings("ArrayRecordComponent") // never compared as a whole
+    private record Copy(byte[] checksum, long ordinal) {}
 
     private final RidgelineClient client;
     private final EventHasher hasher = new EventHasher();
     private final MessageDigest totalDigest = EventHasher.sha256();
     private long events;
+    private long lastOrdinal;
+    private long inversions;
+    private long firstInversion;
 
     /// @param client the one that has appended the events, so that it sees them
     public ImportCheck(RidgelineClient client) {
@@ -52,31 +71,94 @@ public final class ImportCheck {
     ///
     /// @param isResent whether an event was found to be a copy with other metadata
     @Nullable InputEvent firstMismatch(List<InputEvent> imported, Predicate<InputEvent> isResent) {
-        Deque<CompletableFuture<Optional<RecordedEvent>>> lookups = new ArrayDeque<>();
-        Iterator<InputEvent> ahead = imported.iterator();
+        Map<InputEvent, Copy> copies = new IdentityHashMap<>();
+        if (imported.size() >= SCANNED_EVENTS_MIN) {
+            scan(imported, copies);
+        }
+        lookUp(imported.stream().filter(each -> !copies.containsKey(each)).toList(), copies);
         for (InputEvent source : imported) {
-            while (lookups.size() < LOOKUPS_IN_FLIGHT && ahead.hasNext()) {
-                InputEvent later = ahead.next();
-                lookups.add(client.getAsync(later.event().id(), later.partitionKey()));
-            }
             byte[] expected = checksum(source.stream(), source.event());
-            if (await(lookups.remove())
-                    .filter(stored ->
-                            isResent.test(source)
-                                    || Arrays.equals(
-                                            expected,
-                                            checksum(
-                                                    stored.stream(),
-                                                    content(
-                                                            stored,
-                                                            source.event().created().isPresent()))))
-                    .isEmpty()) {
+            Copy copy = copies.get(source);
+            if (copy == null
+                    || !(isResent.test(source) || Arrays.equals(expected, copy.checksum))) {
                 return source;
             }
             totalDigest.update(expected);
             events++;
+            checkOrder(source, copy.ordinal);
         }
         return null;
+    }
+
+    /// {@return a warning if the cluster order of the events is not that of the source}
+    Optional<String> describeDisorder(String unit) {
+        return inversions == 0
+                ? Optional.empty()
+                : Optional.of(
+                        "the cluster order differs from that of the source in %,d places, first at %s %d; each stream has its order. A coordinator has changed during a pipelined import, or an import was unordered. To get the exact order, import into an empty cluster"
+                                .formatted(inversions, unit, firstInversion));
+    }
+
+    private void checkOrder(InputEvent source, long ordinal) {
+        if (ordinal == 0) {
+            return;
+        }
+        if (ordinal < lastOrdinal && inversions++ == 0) {
+            firstInversion = source.number();
+        }
+        lastOrdinal = ordinal;
+    }
+
+    /// Finds the events that closely follow the first one in the cluster order.
+    private void scan(List<InputEvent> imported, Map<InputEvent, Copy> copies) {
+        InputEvent first = imported.getFirst();
+        long start =
+                client.get(first.event().id(), first.partitionKey())
+                        .map(ImportCheck::timedOrdinal)
+                        .orElse(0L);
+        if (start == 0) {
+            return;
+        }
+        Map<KeyedId, InputEvent> wanted = new HashMap<>();
+        imported.forEach(
+                each -> wanted.put(new KeyedId(each.partitionKey(), each.event().id()), each));
+        try (EventIterator stored =
+                client.read(Source.all())
+                        .afterOrdinal(start - 1)
+                        .limit(SCAN_FACTOR * imported.size())
+                        .iterator()) {
+            while (!wanted.isEmpty() && stored.hasNext()) {
+                RecordedEvent event = stored.next();
+                InputEvent source = wanted.remove(new KeyedId(event.partitionKey(), event.id()));
+                if (source != null) {
+                    copies.put(source, copyOf(source, event));
+                }
+            }
+        } catch (RidgelineException _) {
+            // Unlike this read, the lookups need no other partitions than those of their events.
+        }
+    }
+
+    private void lookUp(List<InputEvent> wanted, Map<InputEvent, Copy> copies) {
+        Deque<CompletableFuture<Optional<RecordedEvent>>> lookups = new ArrayDeque<>();
+        Iterator<InputEvent> ahead = wanted.iterator();
+        for (InputEvent source : wanted) {
+            while (lookups.size() < LOOKUPS_IN_FLIGHT && ahead.hasNext()) {
+                InputEvent later = ahead.next();
+                lookups.add(client.getAsync(later.event().id(), later.partitionKey()));
+            }
+            await(lookups.remove()).ifPresent(stored -> copies.put(source, copyOf(source, stored)));
+        }
+    }
+
+    private Copy copyOf(InputEvent source, RecordedEvent stored) {
+        EventData content = content(stored, source.event().created().isPresent());
+        return new Copy(checksum(stored.stream(), content), timedOrdinal(stored));
+    }
+
+    /// {@return the ordinal; 0 for an event without a commit time}
+    private static long timedOrdinal(RecordedEvent stored) {
+        return stored.commitTime().isPresent() ? stored.ordinal() : 0;
     }
 
     private static Optional<RecordedEvent> await(

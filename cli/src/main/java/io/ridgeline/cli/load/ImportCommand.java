@@ -118,6 +118,12 @@ public final class ImportCommand extends ClientCommand {
     boolean isUnordered;
 
     @Option(
+            names = "--pipelined",
+            description =
+                    "For kurrentdb: keep the order of $$all without waiting for the disk at each change of stream. If a coordinator changes meanwhile, events of different streams can change places, which the import reports.")
+    boolean isPipelined;
+
+    @Option(
             names = "--complete",
             description =
                     "For kurrentdb: also bring metadata and tombstones, and keep the revisions of truncated and deleted streams, which needs the right to trim.")
@@ -143,6 +149,9 @@ public final class ImportCommand extends ClientCommand {
         }
         if (isUnordered && !"kurrentdb".equals(from)) {
             throw usage("--unordered needs --from kurrentdb");
+        }
+        if (isPipelined && (isUnordered || !"kurrentdb".equals(from))) {
+            throw usage("--pipelined needs --from kurrentdb, and excludes --unordered");
         }
         if (from != null && (isExact || idSecretFile != null)) {
             throw usage("--exact and --id-secret-file cannot be combined with --from");
@@ -221,6 +230,7 @@ public final class ImportCommand extends ClientCommand {
                         dryRun,
                         isComplete || (!renumbers && !(source instanceof KurrentDbSource)),
                         (isExact || (source instanceof KurrentDbSource && !isUnordered)) && !dryRun,
+                        isPipelined,
                         isExact);
         Importer.Result result;
         ImportCheck check;

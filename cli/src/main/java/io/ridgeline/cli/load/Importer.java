@@ -20,14 +20,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.function.LongConsumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Imports events. Those with the same partition key keep their order and share transactions. The
 /// grouping depends only on the input.
 ///
 /// To keep the order between partition keys, too, each transaction waits for the one before, whose
-/// ordinal the client then passes as its cause.
+/// ordinal the client then passes as its cause. A pipelined import leaves that to the node instead.
 ///
 /// Skips events that already exist with the same id and content, even if an earlier import grouped
 /// them differently.
@@ -40,7 +39,7 @@ public final class Importer {
     private static final int EVENTS_PER_LOOK = 256;
 
     /// The number of transactions in order that one lookup can show to be imported already.
-    private static final int IN_ORDER_TRANSACTIONS_MAX = 256;
+    private static final int IN_ORDER_TRANSACTIONS_MAX = 1_024;
 
     private final RidgelineClient client;
     private final String name;
@@ -81,6 +80,7 @@ public final class Importer {
     /// @param dryRun whether to write nothing, and to go on after a refusal
     /// @param keepsVersions whether a stream whose first events are missing keeps its versions
     /// @param keepsOrder whether the cluster order of the events is that of the input
+    /// @param isPipelined whether to keep it without waiting for each transaction
     /// @param isExact whether to keep placeholders, and to refuse an event that would get another
     ///   version
     public record Settings(
@@ -89,6 +89,7 @@ public final class Importer {
             boolean dryRun,
             boolean keepsVersions,
             boolean keepsOrder,
+            boolean isPipelined,
             boolean isExact) {}
 
     /// The result of an import.
@@ -165,7 +166,16 @@ public final class Importer {
                 transactions,
                 sender.duplicates() + repeatedInDryRun,
                 skipped,
-                Stream.concat(source.warnings().stream(), versions.warnings().stream()).toList());
+                warnings());
+    }
+
+    private List<String> warnings() {
+        List<String> warnings = new ArrayList<>(source.warnings());
+        warnings.addAll(versions.warnings());
+        if (settings.keepsOrder() && check != null) {
+            check.describeDisorder(source.unit()).ifPresent(warnings::add);
+        }
+        return warnings;
     }
 
     private void take(InputEvent line) throws InterruptedException {
@@ -353,11 +363,17 @@ public final class Importer {
         }
         InputEvent last = inOrder.getLast().lines().getLast();
         boolean isImported = client.get(last.event().id(), last.partitionKey()).isPresent();
-        for (Batch batch : inOrder) {
-            if (!isImported) {
-                sender.drain();
+        if (settings.isPipelined() && !isImported) {
+            versions.await();
+            inOrder.forEach(this::countSent);
+            sender.sendInOrder(inOrder);
+        } else {
+            for (Batch batch : inOrder) {
+                if (!isImported) {
+                    sender.drain();
+                }
+                send(batch);
             }
-            send(batch);
         }
         inOrder.clear();
     }
@@ -375,9 +391,13 @@ public final class Importer {
 
     private void send(Batch batch) throws InterruptedException {
         versions.await();
+        countSent(batch);
+        sender.send(batch);
+    }
+
+    private void countSent(Batch batch) {
         openEvents -= batch.lines().size();
         openBytes -= batch.bytes();
         transactions++;
-        sender.send(batch);
     }
 }

@@ -26,6 +26,7 @@ import io.grpc.stub.MetadataUtils;
 import io.restassured.RestAssured;
 import io.restassured.specification.RequestSpecification;
 import io.ridgeline.api.v1.AppendAcrossRequest;
+import io.ridgeline.api.v1.AppendInOrderRequest;
 import io.ridgeline.api.v1.AppendRequest;
 import io.ridgeline.api.v1.AwaitGroupRequest;
 import io.ridgeline.api.v1.ConsumeRequest;
@@ -271,7 +272,11 @@ class AccessMatrixIT {
                 "ReadPartition ReadAll ReadQuery GetEvent ShortReads ReportProgress");
         put(rows, Audience.READERS_OF_THE_STREAM, "EventStore", "ReadStream Subscribe GetBounds");
         put(rows, Audience.WRITERS, "EventStore", "AppendStream");
-        put(rows, Audience.WRITERS_OF_THE_STREAM, "EventStore", "Append AppendAcross");
+        put(
+                rows,
+                Audience.WRITERS_OF_THE_STREAM,
+                "EventStore",
+                "Append AppendAcross AppendInOrder");
         put(rows, Audience.ALL_USERS, "Admin", "GetStatus");
         put(
                 rows,
@@ -327,6 +332,8 @@ class AccessMatrixIT {
         Message request =
                 switch (method) {
                     case "EventStore/Append" -> append;
+                    case "EventStore/AppendInOrder" ->
+                            AppendInOrderRequest.newBuilder().addAppends(append).build();
                     case "EventStore/AppendAcross" ->
                             AppendAcrossRequest.newBuilder()
                                     .addParts(append)

@@ -116,6 +116,13 @@ class TransactionIT {
     }
 
     @Test
+    void appendsInOrderEndAtAnotherBucket() {
+        assertThat(client.appendInOrder(List.of(write(x), write(y), write(x)))).hasSize(1);
+
+        assertThat(List.of(count(x), count(y))).containsExactly(1L, 0L);
+    }
+
+    @Test
     void aConflictInAnyPartPreventsAllOfThem() {
         assertThatThrownBy(client.appendAcross(write(x).expect(Expect.version(0)), write(y))::send)
                 .isInstanceOf(VersionConflictException.class)

@@ -44,6 +44,8 @@ class OperationsTest {
                             "SchemaRegistry/RegisterSchema SchemaRegistry/SetCompatibility SchemaRegistry/ResumeSchemas",
                     "users only admit or refuse calls; see AccessMatrixIT",
                             "Users/AddUser Users/RemoveUser Users/RotateToken",
+                    "it only decides when ordinary appends are submitted; see OrderedImportIT",
+                            "EventStore/AppendInOrder",
                     "it changes only the figures that monitoring shows",
                             "EventStore/ReportProgress",
                     "it changes neither the selection nor the progress of a group",

@@ -20,6 +20,7 @@ final class MethodRights {
                     EventStoreGrpc.getAppendMethod(),
                     EventStoreGrpc.getAppendStreamMethod(),
                     EventStoreGrpc.getAppendAcrossMethod(),
+                    EventStoreGrpc.getAppendInOrderMethod(),
                     RetentionGrpc.getSetStreamMetadataMethod());
 
     /// Clients need the first two to find the nodes. The others check themselves that their user

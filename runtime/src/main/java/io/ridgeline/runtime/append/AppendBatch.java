@@ -30,6 +30,9 @@ final class AppendBatch implements ShardInput {
     private long dequeuedNanos;
     private @Nullable TurnTimes orderedIn;
 
+    /// The receivers of the requests' results, if the requests must keep their order.
+    private @Nullable List<PendingAppend> inOrder;
+
     /// The appends with a trace context.
     private final Map<PendingAppend, TracedWrite> traced = new LinkedHashMap<>();
 
@@ -62,6 +65,13 @@ final class AppendBatch implements ShardInput {
         traced.put(append, write);
     }
 
+    /// Lets the shard see a request only if all earlier ones have their commit times (decision 70).
+    ///
+    /// @param receivers those of the requests, in their order
+    void keepOrder(List<PendingAppend> receivers) {
+        inOrder = receivers;
+    }
+
     /// Submits the batch.
     ///
     /// @param eventLoop the calling thread, if it may do the work of an idle shard
@@ -81,11 +91,27 @@ final class AppendBatch implements ShardInput {
         if (!traced.isEmpty()) {
             traced.forEach(this::startSpan);
         }
+        boolean goesOn = true;
         for (int i = 0; i < requests.size(); i++) {
-            shard.onExecute(requests.get(i), nowNanos);
+            ExecuteTransaction request = requests.get(i);
+            if (goesOn) {
+                shard.onExecute(request, nowNanos);
+                goesOn = inOrder == null || hasCommitTime(request, inOrder.get(i));
+            } else {
+                request.answer(
+                        new AppendResult.Stopped(
+                                request.partition(), "an earlier append has no commit time yet"));
+            }
         }
         // Pending answers refer to this batch, which must not keep the transactions in memory.
         requests.clear();
+    }
+
+    /// A repeat is answered at once. A new transaction gets its time now, and its answer later.
+    private static boolean hasCommitTime(ExecuteTransaction request, PendingAppend receiver) {
+        return receiver.isAnswered()
+                ? receiver.appended() != null
+                : request.transaction().commitTime() != 0;
     }
 
     private void startSpan(PendingAppend append, TracedWrite write) {

@@ -28,6 +28,7 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +36,8 @@ import org.jspecify.annotations.Nullable;
 /// Routes appends to the shards of their partitions. Thread-safe.
 record AppendRouter(NodeContext context, RemoteNodes remoteNodes, AdmissionControl admission) {
     private static final long RETRY_AFTER_MILLIS = 50;
+    private static final Refusal OTHER_SHARD =
+            Refusal.of(ErrorCode.NOT_READY, "an earlier append is in another bucket");
 
     /// {@return why a valid append cannot be submitted; null if it can}
     @Nullable Refusal check(ParsedAppend append, Transaction transaction, CallAccess access) {
@@ -120,7 +123,7 @@ record AppendRouter(NodeContext context, RemoteNodes remoteNodes, AdmissionContr
             CallAccess access,
             long deadlineNanos,
             Runnable onAnswered) {
-        Routing routing = new Routing(access, deadlineNanos, onAnswered);
+        Routing routing = new Routing(access, deadlineNanos, onAnswered, false);
         List<PendingAppend> pending = new ArrayList<>(appends.size());
         for (ParsedAppend append : appends) {
             PendingAppend routed = routing.route(append);
@@ -130,6 +133,40 @@ record AppendRouter(NodeContext context, RemoteNodes remoteNodes, AdmissionContr
         return new RoutedAppends(pending, routing.batches.values());
     }
 
+    /// Submits the first appends of a list to one shard, which orders them in one turn (decision
+    /// 70).
+    ///
+    /// @param appends at least one
+    /// @return the appends that were tried, once all of them have an answer
+    CompletableFuture<List<PendingAppend>> submitInOrder(
+            List<ParsedAppend> appends, CallAccess access, long deadlineNanos) {
+        List<PendingAppend> pending = new ArrayList<>(appends.size());
+        CompletableFuture<List<PendingAppend>> answered = new CompletableFuture<>();
+        Runnable onAnswered =
+                () -> {
+                    if (pending.stream().allMatch(PendingAppend::isAnswered)) {
+                        answered.complete(pending);
+                    }
+                };
+        Routing routing = new Routing(access, deadlineNanos, onAnswered, true);
+        for (ParsedAppend append : appends) {
+            PendingAppend routed = routing.route(append);
+            routed.setMismatch(append.mismatch());
+            pending.add(routed);
+            if (routed.isAnswered() || routed.forwardedPartition() != null) {
+                break;
+            }
+        }
+        if (routing.batches.isEmpty()) {
+            onAnswered.run();
+        }
+        for (AppendBatch batch : routing.batches.values()) {
+            batch.keepOrder(pending);
+            batch.submit(null);
+        }
+        return answered;
+    }
+
     private final class Routing {
 
         private final long nowNanos = System.nanoTime();
@@ -137,8 +174,10 @@ record AppendRouter(NodeContext context, RemoteNodes remoteNodes, AdmissionContr
         private final CallAccess access;
         private final long deadlineNanos;
         private final Runnable onAnswered;
+        private final boolean isForOneShard;
 
-        Routing(CallAccess access, long deadlineNanos, Runnable onAnswered) {
+        Routing(CallAccess access, long deadlineNanos, Runnable onAnswered, boolean isForOneShard) {
+            this.isForOneShard = isForOneShard;
             this.access = access;
             this.deadlineNanos = deadlineNanos;
             this.onAnswered = onAnswered;
@@ -155,6 +194,11 @@ record AppendRouter(NodeContext context, RemoteNodes remoteNodes, AdmissionContr
                 return new PendingAppend(append.bytes(), obstacle);
             }
             Partition partition = context.partitions().ofKey(transaction.partitionKey());
+            if (isForOneShard
+                    && !batches.isEmpty()
+                    && !batches.containsKey(partition.loop().bucketNumber())) {
+                return new PendingAppend(append.bytes(), OTHER_SHARD);
+            }
             if (!admission.tryAcquire(append.bytes())) {
                 return new PendingAppend(append.bytes(), overloaded(partition.id()));
             }

@@ -75,10 +75,13 @@ public final class AppendService {
         } catch (MalformedProtoException e) {
             throw RefusedException.invalid("message", "is not an AppendRequest: " + e.getMessage());
         }
-        return (dependencies.check().isNeeded(parsed)
-                        ? dependencies.check().check(parsed)
-                        : CompletableFuture.completedFuture(parsed))
-                .thenAccept(checked -> route(checked, caller, deadlineNanos, result));
+        return checked(parsed).thenAccept(checked -> route(checked, caller, deadlineNanos, result));
+    }
+
+    private CompletableFuture<List<ParsedAppend>> checked(List<ParsedAppend> parsed) {
+        return dependencies.check().isNeeded(parsed)
+                ? dependencies.check().check(parsed)
+                : CompletableFuture.completedFuture(parsed);
     }
 
     private void route(
@@ -107,8 +110,8 @@ public final class AppendService {
     }
 
     private void answer(PendingAppend append, CompletableFuture<EncodedMessage> result) {
-        Refusal refusal = append.refusal();
-        if (refusal == null && append.result() instanceof AppendResult.Appended appended) {
+        AppendResult.Appended appended = append.appended();
+        if (appended != null) {
             ProtoOutput out = new ProtoOutput(64);
             AppendResponseWriter.writeResponse(out, appended);
             Partition forwarded = append.forwardedPartition();
@@ -118,14 +121,57 @@ public final class AppendService {
             }
             result.complete(out.toMessage());
         } else {
-            result.completeExceptionally(
-                    new RefusedException(
-                            refusal != null
-                                    ? refusal
-                                    : AppendRefusals.of(
-                                            Objects.requireNonNull(append.result()),
-                                            dependencies.addresses())));
+            result.completeExceptionally(failureOf(append));
         }
+    }
+
+    private RefusedException failureOf(PendingAppend append) {
+        Refusal refusal = append.refusal();
+        return new RefusedException(
+                refusal != null
+                        ? refusal
+                        : AppendRefusals.of(
+                                Objects.requireNonNull(append.result()), dependencies.addresses()));
+    }
+
+    /// {@return the response to an `AppendInOrderRequest`}
+    ///
+    /// @throws RefusedException if it is malformed
+    public CompletableFuture<EncodedMessage> appendInOrder(
+            byte[] message, CallAccess caller, long deadlineNanos) {
+        List<ParsedAppend> parsed;
+        try {
+            parsed =
+                    AppendRequestParser.parseStreamRequest(
+                            message,
+                            dependencies.callAppendsMax(),
+                            dependencies.limits(),
+                            System.currentTimeMillis() * 1_000);
+        } catch (MalformedProtoException e) {
+            throw RefusedException.invalid(
+                    "message", "is not an AppendInOrderRequest: " + e.getMessage());
+        }
+        if (parsed.isEmpty()) {
+            throw RefusedException.invalid("appends", "is empty");
+        }
+        return checked(parsed)
+                .thenCompose(checked ->
+                        dependencies.router().submitInOrder(checked, caller, deadlineNanos))
+                .thenApply(this::responseInOrder);
+    }
+
+    private EncodedMessage responseInOrder(List<PendingAppend> appends) {
+        if (appends.getFirst().appended() == null) {
+            throw failureOf(appends.getFirst());
+        }
+        ProtoOutput out = new ProtoOutput(64 * appends.size());
+        appends.stream()
+                .map(PendingAppend::appended)
+                .takeWhile(Objects::nonNull)
+                .forEach(appended ->
+                        AppendResponseWriter.writeResultInOrder(
+                                out, Objects.requireNonNull(appended)));
+        return out.toMessage();
     }
 
     /// {@return the listener for an `AppendStream` call}

@@ -80,6 +80,11 @@ final class PendingAppend implements Consumer<AppendResult> {
         return result;
     }
 
+    /// {@return the result if it is a success}
+    AppendResult.@Nullable Appended appended() {
+        return result instanceof AppendResult.Appended success ? success : null;
+    }
+
     @Nullable Refusal refusal() {
         return mismatch != null && result instanceof AppendResult.VersionConflict
                 ? mismatch

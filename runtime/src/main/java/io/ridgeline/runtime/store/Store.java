@@ -157,6 +157,13 @@ public final class Store {
                 caller -> node.appends().appendAcross(request, caller, deadlineNanos));
     }
 
+    /// Appends the first transactions of an encoded `AppendInOrderRequest`.
+    public CompletableFuture<EncodedMessage> appendInOrder(byte[] request) {
+        return run(
+                EventStoreGrpc.getAppendInOrderMethod(),
+                caller -> node.appends().appendInOrder(request, caller, deadlineNanos));
+    }
+
     /// Appends the metadata of a stream, and puts its limits into force.
     public CompletableFuture<AppendResponse> setMetadata(SetStreamMetadataRequest request) {
         return run(

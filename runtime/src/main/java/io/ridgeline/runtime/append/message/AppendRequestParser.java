@@ -53,7 +53,7 @@ public final class AppendRequestParser {
         events = new NewEventParser(in, names, limits, nowMicros);
     }
 
-    /// Parses an `AppendStreamRequest`.
+    /// Parses an `AppendStreamRequest`, or an `AppendInOrderRequest`, which has the same field.
     ///
     /// @param message must not be changed afterwards
     /// @param appendsMax the maximum number of appends

@@ -61,6 +61,10 @@ public final class EventStoreService implements BindableService {
                 EventStoreGrpc.getAppendAcrossMethod(),
                 (call, headers) -> new SingleRequestCall.Unary(call, store(headers)::appendAcross));
         definition.bind(
+                EventStoreGrpc.getAppendInOrderMethod(),
+                (call, headers) ->
+                        new SingleRequestCall.Unary(call, store(headers)::appendInOrder));
+        definition.bind(
                 EventStoreGrpc.getReadStreamMethod(),
                 scan(ReadStreamRequest.parser(), ScanRequest::of));
         definition.bind(
