@@ -8,7 +8,6 @@ import io.kurrent.dbclient.CreatePersistentSubscriptionToStreamOptions;
 import io.kurrent.dbclient.KurrentDBConnectionString;
 import io.kurrent.dbclient.KurrentDBPersistentSubscriptionsClient;
 import io.kurrent.dbclient.NackAction;
-import io.kurrent.dbclient.NamedConsumerStrategy;
 import io.kurrent.dbclient.PersistentSubscription;
 import io.kurrent.dbclient.PersistentSubscriptionInfo;
 import io.kurrent.dbclient.PersistentSubscriptionListener;
@@ -348,15 +347,6 @@ class PersistentSubscriptionsIT {
     void whatGroupsCannotDoIsRefusedWithTheAlternative() {
         assertThatThrownBy(() -> kurrent.createToStream("$streams", "names").join())
                 .hasMessageContaining("ridgeline streams");
-        assertThatThrownBy(() ->
-                        kurrent.createToAll(
-                                        "correlated",
-                                        withPrefix("x")
-                                                .namedConsumerStrategy(
-                                                        NamedConsumerStrategy
-                                                                .PINNED_BY_CORRELATION))
-                                .join())
-                .hasMessageContaining("use Pinned");
         assertThatThrownBy(() -> kurrent.restartSubsystem().join())
                 .hasMessageContaining("need no restart");
     }

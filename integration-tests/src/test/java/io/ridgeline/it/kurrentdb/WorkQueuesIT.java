@@ -11,6 +11,7 @@ import io.kurrent.dbclient.NackAction;
 import io.kurrent.dbclient.NamedConsumerStrategy;
 import io.kurrent.dbclient.PersistentSubscription;
 import io.kurrent.dbclient.PersistentSubscriptionListener;
+import io.kurrent.dbclient.PersistentSubscriptionToStreamSettings;
 import io.kurrent.dbclient.ReplayParkedMessagesOptions;
 import io.kurrent.dbclient.ResolvedEvent;
 import io.kurrent.dbclient.SubscribePersistentSubscriptionOptions;
@@ -132,6 +133,10 @@ class WorkQueuesIT {
 
     private static GroupStatus status(String stream) {
         return client.groups().status("work--" + stream);
+    }
+
+    private static PersistentSubscriptionToStreamSettings settings(String stream) {
+        return kurrent.getInfoToStream(stream, "work").join().orElseThrow().getSettings();
     }
 
     private static List<Long> parked(String stream) {
@@ -279,6 +284,26 @@ class WorkQueuesIT {
                 assertThat(status("divided").members())
                         .map(GroupStatus.Member::share)
                         .containsExactly(0.25, 0.25, 0.25, 0.25));
+    }
+
+    @Test
+    void pinningByCorrelationGivesEverythingToOneConsumer() {
+        kurrent.createToStream(
+                        "correlated", "work", options(NamedConsumerStrategy.PINNED_BY_CORRELATION))
+                .join();
+        Consumer oldest = new Consumer("correlated", 10, PersistentSubscription::ack);
+        until(() -> assertThat(status("correlated").members()).hasSize(1));
+        Consumer standby = new Consumer("correlated", 10, PersistentSubscription::ack);
+        until(() -> assertThat(status("correlated").members()).hasSize(2));
+
+        await("correlated", append("correlated", 20));
+
+        assertThat(List.of(oldest.seen.size(), standby.seen.size())).containsExactly(20, 0);
+        assertThat(status("correlated").affinity()).contains(GroupAffinity.ALL);
+        assertThat(settings("correlated").getNamedConsumerStrategy())
+                .hasToString("PinnedByCorrelation");
+        standby.subscription.stop();
+        oldest.leave("correlated");
     }
 
     @Test

@@ -156,7 +156,7 @@ public final class SubscriptionCommands {
         if (!isWorkQueue && settings.mode() != group.getDefinition().getMode()) {
             throw RefusedException.invalid(
                     "consumer_strategy",
-                    "cannot be changed to or from DispatchToSingle; create another subscription");
+                    "cannot be changed to or from DispatchToSingle or PinnedByCorrelation; create another subscription");
         }
         CreateGroupRequest.Builder update =
                 settings.toRequest(group.getDefinition(), isWorkQueue).setExpectExisting(true);

@@ -26,7 +26,13 @@ record SubscriptionSettings(SubscriptionInfo info) {
     private static final String SINGLE = "DispatchToSingle";
     private static final String ROUND_ROBIN = "RoundRobin";
     private static final String PINNED = "Pinned";
-    private static final Set<String> STRATEGIES = Set.of(SINGLE, ROUND_ROBIN, PINNED);
+
+    /// Groups do not look into metadata. One consumer for everything also keeps the events of each
+    /// correlation id together.
+    private static final String BY_CORRELATION = "PinnedByCorrelation";
+
+    private static final Set<String> STRATEGIES =
+            Set.of(SINGLE, ROUND_ROBIN, PINNED, BY_CORRELATION);
     private static final long TICKS_PER_MILLI = 10_000;
     private static final int DEFAULT_TIMEOUT_MILLIS = 30_000;
 
@@ -48,7 +54,7 @@ record SubscriptionSettings(SubscriptionInfo info) {
         if (!STRATEGIES.contains(strategy)) {
             throw RefusedException.invalid(
                     "consumer_strategy",
-                    "Ridgeline pins events only by stream; use Pinned, RoundRobin or DispatchToSingle instead of "
+                    "is unknown; use Pinned, PinnedByCorrelation, RoundRobin or DispatchToSingle instead of "
                             + strategy);
         } else if (given.getMaxRetryCount() < 0) {
             throw RefusedException.invalid("max_retry_count", "is negative");
@@ -139,7 +145,7 @@ record SubscriptionSettings(SubscriptionInfo info) {
     /// a time under every strategy.
     GroupMode mode() {
         return (name().isToAll() || name().links().isPresent())
-                        && !info.getNamedConsumerStrategy().equals(SINGLE)
+                        && affinity() != GroupAffinity.GROUP_AFFINITY_ALL
                 ? GroupMode.GROUP_MODE_SHARED
                 : GroupMode.GROUP_MODE_EXCLUSIVE;
     }
@@ -147,7 +153,7 @@ record SubscriptionSettings(SubscriptionInfo info) {
     private GroupAffinity affinity() {
         return switch (info.getNamedConsumerStrategy()) {
             case PINNED -> GroupAffinity.GROUP_AFFINITY_STREAM;
-            case SINGLE -> GroupAffinity.GROUP_AFFINITY_ALL;
+            case SINGLE, BY_CORRELATION -> GroupAffinity.GROUP_AFFINITY_ALL;
             default -> GroupAffinity.GROUP_AFFINITY_UNSPECIFIED;
         };
     }

@@ -30,6 +30,7 @@ class SubscriptionSettingsTest {
         "$all, '', GROUP_MODE_EXCLUSIVE",
         "$all, named_consumer_strategy: RoundRobin, GROUP_MODE_SHARED",
         "$all, consumer_strategy: \"Pinned\", GROUP_MODE_SHARED",
+        "$all, consumer_strategy: \"PinnedByCorrelation\", GROUP_MODE_EXCLUSIVE",
         "order-1, named_consumer_strategy: Pinned, GROUP_MODE_EXCLUSIVE"
     })
     void onlyConsumersOfAllStreamsShareEvents(String stream, String settings, GroupMode mode)
@@ -38,7 +39,7 @@ class SubscriptionSettingsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"consumer_strategy: 'PinnedByCorrelation'", "max_retry_count: -1"})
+    @ValueSource(strings = {"consumer_strategy: 'Random'", "max_retry_count: -1"})
     void settingsThatAGroupCannotHaveAreRefused(String settings) {
         assertThatThrownBy(() -> parse("$all", settings)).isInstanceOf(RefusedException.class);
     }
