@@ -307,6 +307,25 @@ class WorkQueuesIT {
     }
 
     @Test
+    void anUpdatedStartIsShownButPassesNoEvent() {
+        append("updated", 4);
+        kurrent.createToStream(
+                        "updated", "work", options(NamedConsumerStrategy.PINNED).startFrom(1))
+                .join();
+
+        UpdatePersistentSubscriptionToStreamOptions update =
+                UpdatePersistentSubscriptionToStreamOptions.get();
+        kurrent.updateToStream("updated", "work", update.fromEnd()).join();
+        assertThat(settings("updated").getStartFrom().isEnd()).isTrue();
+        kurrent.updateToStream("updated", "work", update.startFrom(3)).join();
+        assertThat(settings("updated").getStartFrom().getPosition()).contains(3L);
+
+        Consumer consumer = new Consumer("updated", 10, PersistentSubscription::ack);
+        until(() -> assertThat(consumer.seen).containsExactlyInAnyOrder("1/0", "2/0", "3/0"));
+        consumer.leave("updated");
+    }
+
+    @Test
     void settingsThatDoNotSuitTheModeAreRefused() {
         assertThatThrownBy(() -> client.group("ordered").shared().parkedMax(1_001).create())
                 .hasMessageContaining("exceeds the limit of 1000");

@@ -72,7 +72,7 @@ public final class SubscriptionCommands {
 
     private CreateGroupRequest.Builder toAll(SubscriptionName name, CreateReq.Options options) {
         CreateReq.AllOptions all = options.getAll();
-        long first = all.hasEnd() ? END : all.getPosition().getCommitPosition();
+        long first = firstPosition(all);
         CreateReq.AllOptions.FilterOptions filter = all.getFilter();
         GroupDefinition.Builder events =
                 GroupDefinition.newBuilder()
@@ -90,17 +90,20 @@ public final class SubscriptionCommands {
                 .setStart(first < 0 ? atEnd() : after(first - 1));
     }
 
+    private static long firstPosition(CreateReq.AllOptions all) {
+        return all.hasEnd() ? END : all.getPosition().getCommitPosition();
+    }
+
     @SuppressWarnings("deprecation") // The Node.js client sends only the old field.
-    private CreateGroupRequest.Builder toStream(SubscriptionName name, CreateReq.Options options) {
+    private static long firstRevision(CreateReq.Options options) {
         CreateReq.StreamOptions stream = options.getStream();
-        long first =
-                stream.hasEnd()
-                        ? END
-                        : Math.max(
-                                END,
-                                options.hasStream()
-                                        ? stream.getRevision()
-                                        : options.getSettings().getRevision());
+        long given =
+                options.hasStream() ? stream.getRevision() : options.getSettings().getRevision();
+        return stream.hasEnd() ? END : Math.max(END, given);
+    }
+
+    private CreateGroupRequest.Builder toStream(SubscriptionName name, CreateReq.Options options) {
+        long first = firstRevision(options);
         if (name.isToAll()) {
             throw RefusedException.invalid(
                     "stream", "create a subscription to $all with the client's method for $all");
@@ -141,8 +144,8 @@ public final class SubscriptionCommands {
                         .build();
     }
 
-    /// Serves `Update`. Its request has the fields of `Create`, without the filter. The start stays
-    /// as it is, since clients send a default for it.
+    /// Serves `Update`. Its request has the fields of `Create`, without the filter. Its start moves
+    /// no checkpoint, since clients send a default for it. A work queue shows it nevertheless.
     public void update() {
         CreateReq.Options options = call.request(CreateReq.parser()).getOptions();
         SubscriptionName name = nameOf(options);
@@ -158,11 +161,26 @@ public final class SubscriptionCommands {
                     "consumer_strategy",
                     "cannot be changed to or from DispatchToSingle or PinnedByCorrelation; create another subscription");
         }
+        GroupDefinition definition =
+                isWorkQueue
+                        ? SubscriptionSettings.showingStart(
+                                group.getDefinition(), startOf(name, options))
+                        : group.getDefinition();
         CreateGroupRequest.Builder update =
-                settings.toRequest(group.getDefinition(), isWorkQueue).setExpectExisting(true);
+                settings.toRequest(definition, isWorkQueue).setExpectExisting(true);
         update.getRetriesBuilder().clearBackoffMillis().clearParkedMax();
         ask(name, ConsumerGroupsGrpc.getCreateGroupMethod(), update.build());
         call.send(Empty.getDefaultInstance());
+    }
+
+    /// {@return the start in a request, as clients print it}
+    private static String startOf(SubscriptionName name, CreateReq.Options options) {
+        if (!name.isToAll()) {
+            return Long.toString(firstRevision(options));
+        }
+        // A request may also name $all as a stream, and clients parse its start as a position.
+        return SubscriptionSettings.position(
+                options.hasAll() ? firstPosition(options.getAll()) : firstRevision(options));
     }
 
     /// Serves `Delete`.

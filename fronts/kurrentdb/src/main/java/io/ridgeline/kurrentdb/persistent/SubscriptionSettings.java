@@ -23,6 +23,10 @@ import org.jspecify.annotations.Nullable;
 /// @param info only the names and the settings are set
 record SubscriptionSettings(SubscriptionInfo info) {
     private static final String LABEL = GroupSelection.KURRENTDB_LABEL;
+
+    /// The start in the last update. Deliveries depend only on the original one in [#LABEL].
+    private static final String SHOWN_START_LABEL = LABEL + ".start";
+
     private static final String SINGLE = "DispatchToSingle";
     private static final String ROUND_ROBIN = "RoundRobin";
     private static final String PINNED = "Pinned";
@@ -188,10 +192,18 @@ record SubscriptionSettings(SubscriptionInfo info) {
                                 .setParkedMax(isWorkQueue ? 0 : PARKED_MAX));
     }
 
+    /// {@return a definition for which [#describe] reports another start}
+    static GroupDefinition showingStart(GroupDefinition definition, String start) {
+        return definition.toBuilder().putLabels(SHOWN_START_LABEL, start).build();
+    }
+
     /// {@return the settings, with the state of their group}
     SubscriptionInfo describe(GroupStatus group) {
         SubscriptionInfo.Builder described =
                 info.toBuilder()
+                        .setStartFrom(
+                                group.getDefinition()
+                                        .getLabelsOrDefault(SHOWN_START_LABEL, info.getStartFrom()))
                         .setStatus(statusOf(group))
                         .setAveragePerSecond((int) Math.round(group.getEventsPerSecond()))
                         .setTotalItems(group.getHandledEvents())
