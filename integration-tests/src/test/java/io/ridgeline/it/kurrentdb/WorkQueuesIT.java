@@ -223,6 +223,24 @@ class WorkQueuesIT {
     }
 
     @Test
+    void aRetryComesBeforeNewEvents() {
+        append("retried", 2);
+        kurrent.createToStream("retried", "work", options(NamedConsumerStrategy.PINNED)).join();
+        Consumer consumer = new Consumer("retried", 1, (_, _) -> {});
+        consumer.awaitSeen("0/0");
+
+        for (int retry = 1; retry <= 4; retry++) {
+            int deliveries = retry + 1;
+            consumer.subscription.nack(NackAction.Retry, "no mail server", consumer.events.get(0L));
+            until(() -> assertThat(consumer.seen).hasSize(deliveries));
+            assertThat(consumer.seen).endsWith("0/" + retry);
+        }
+        consumer.subscription.ack(consumer.events.get(0L));
+        until(() -> assertThat(consumer.seen).endsWith("0/4", "1/0"));
+        consumer.leave("retried");
+    }
+
+    @Test
     void onlyTheUnansweredEventTimesOut() {
         append("late", 3);
         kurrent.createToStream(

@@ -10,8 +10,12 @@ import java.util.List;
 /// instance of its own.
 public final class ByEventScripts extends ScriptedGroup {
     private Application queue(Mode mode) {
+        return queue(mode, BACKOFF_MILLIS);
+    }
+
+    private Application queue(Mode mode, int backoffMillis) {
         GroupSettings settings =
-                new GroupSettings(mode, ByteBuffer.allocate(0), ATTEMPTS, BACKOFF_MILLIS, 100_000);
+                new GroupSettings(mode, ByteBuffer.allocate(0), ATTEMPTS, backoffMillis, 100_000);
         return create(new Application("g", settings, false, _ -> true));
     }
 
@@ -63,6 +67,18 @@ public final class ByEventScripts extends ScriptedGroup {
                 application.handled == 10,
                 "only the retried event comes again",
                 application.handled);
+    }
+
+    /// An event fails at a member with one place, and is retried after a millisecond.
+    public void retryAtOnce() {
+        Application application = queue(Mode.BY_EVENT_PINNED, 1);
+        application.fails = event -> event.version() == 0;
+        List<Integer> delivered = new ArrayList<>();
+        application.onDelivered = (event, _) -> delivered.add(event.version());
+        produce(2);
+        groups.addMember(application, 1, 1, 1);
+        await("the next event is handled", 5, () -> application.handled == 1);
+        require(delivered.indexOf(1) == ATTEMPTS, "no event overtakes a quick retry", delivered);
     }
 
     /// The leader changes right after it has confirmed that an event is parked.

@@ -106,6 +106,10 @@ final class GroupScenarios {
                         "QUEUE_DELAYS_ONE_EVENT",
                         "QUEUE_AWAIT_COVERS_RETRIES"),
                 byEvent(
+                        "G15: an event is retried at once",
+                        ByEventScripts::retryAtOnce,
+                        "QUEUE_KEEPS_PLACE"),
+                byEvent(
                         "G15: the affinity changes",
                         ByEventScripts::changeAffinityWithOpenEvent,
                         "QUEUE_AFFINITY_REWINDS"),

@@ -24,10 +24,14 @@ import org.jspecify.annotations.Nullable;
 final class DeliveryQueue {
     private static final int BATCH_BYTES = 1 << 20;
 
+    /// In a group by event, a failed event keeps its place among the batches in flight during a
+    /// pause up to this length, so that no further event is sent instead of it.
+    private static final long BRIEF_PAUSE_NANOS = 8_000_000;
+
     /// A batch that is not answered yet.
     record InFlight(long generation, long sentAtNanos, List<PendingEvent> events) {}
 
-    private record Delayed(PendingEvent event, long untilNanos) {}
+    private record Delayed(PendingEvent event, long untilNanos, boolean keepsPlace) {}
 
     /// The knowledge about events that the queue lacks.
     interface Owner {
@@ -60,6 +64,9 @@ final class DeliveryQueue {
                     one.untilNanos == other.untilNanos
                             ? Long.compare(one.event.ordinal, other.event.ordinal)
                             : Long.signum(one.untilNanos - other.untilNanos));
+
+    /// The number of [#delayed] events that keep their place.
+    private int keptPlaces;
 
     private long bytes;
     private long catchUpBytes;
@@ -106,7 +113,8 @@ final class DeliveryQueue {
             isBlocked = false;
         }
         putBackDue(nowNanos);
-        if (isBlocked || inFlight.size() == batchesMax || waiting.isEmpty() || isolated() != null) {
+        boolean isFull = inFlight.size() + keptPlaces >= batchesMax;
+        if (isBlocked || isFull || waiting.isEmpty() || isolated() != null) {
             return List.of();
         }
         // A few events are spread over all free threads of the member.
@@ -128,7 +136,9 @@ final class DeliveryQueue {
     private void putBackDue(long nowNanos) {
         List<PendingEvent> due = new ArrayList<>();
         while (!delayed.isEmpty() && nowNanos - delayed.element().untilNanos >= 0) {
-            due.add(delayed.remove().event);
+            Delayed next = delayed.remove();
+            due.add(next.event);
+            keptPlaces -= next.keepsPlace ? 1 : 0;
             isBlocked = false;
         }
         putBack(due);
@@ -199,10 +209,13 @@ final class DeliveryQueue {
     }
 
     /// Holds back the next event: with its stream, or with everything in an exclusive group.
-    void delay(PendingEvent event, long untilNanos) {
+    void delay(PendingEvent event, long nowNanos, long pauseNanos) {
+        long untilNanos = nowNanos + pauseNanos;
         if (isByEvent) {
             waiting.remove(event);
-            delayed.add(new Delayed(event, untilNanos));
+            boolean keepsPlace = pauseNanos <= BRIEF_PAUSE_NANOS;
+            delayed.add(new Delayed(event, untilNanos, keepsPlace));
+            keptPlaces += keepsPlace ? 1 : 0;
         } else {
             retries.put(event.stream, untilNanos);
         }
@@ -220,6 +233,7 @@ final class DeliveryQueue {
         waiting.removeIf(dropped);
         delayed.stream().map(Delayed::event).filter(dropped).forEach(this::forget);
         delayed.removeIf(each -> dropped.test(each.event));
+        keptPlaces = (int) delayed.stream().filter(Delayed::keepsPlace).count();
         isBlocked = false;
     }
 
@@ -230,6 +244,7 @@ final class DeliveryQueue {
         retries.clear();
         delayed.forEach(each -> waiting.add(each.event));
         delayed.clear();
+        keptPlaces = 0;
     }
 
     /// Visits all events that are not handled.

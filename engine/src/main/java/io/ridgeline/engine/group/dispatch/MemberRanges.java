@@ -324,7 +324,7 @@ final class MemberRanges implements DeliveryQueue.Owner {
         // The error of an erased event may quote it, and must not be stored (G14).
         if ((count < settings.attempts() && !parks)
                 || host.isErased(event.stream, event.version, event.ordinal)) {
-            queue.delay(event, nowNanos + settings.backoffNanos(count));
+            queue.delay(event, nowNanos, settings.backoffNanos(count));
             return;
         }
         event.range.attempts.forget(event.ordinal);
