@@ -44,6 +44,9 @@ final class AppendInOrder {
             Append append = appends.get(results.size());
             feeds.session().noteOrdinal(each.getLastOrdinal());
             feeds.session().note(each.getPosition());
+            if (each.hasCoordinator() && !feeds.nodes().learn(each.getCoordinator())) {
+                feeds.refresher().refreshIfDue();
+            }
             append.report(sentNanos, null);
             byte[] message = each.toByteArray();
             results.add(new AppendResult(append, message, 0, message.length));

@@ -224,7 +224,8 @@ public final class RidgelineClient implements AutoCloseable {
     /// @param appends 1 to 4,096, complete but not sent, and together as large as one transaction
     ///   at most
     /// @return the results of the first ones, at least one; the outcome of the others is unknown
-    /// @throws RidgelineException if the first one fails, like [Append#send]
+    /// @throws RidgelineException if the first one fails, like [Append#send]; if the list is too
+    ///   large; or if the time is up
     /// @throws IllegalArgumentException if the list is empty
     public List<AppendResult> appendInOrder(List<Append> appends) {
         return AppendInOrder.send(feeds, List.copyOf(appends));

@@ -97,6 +97,10 @@ final class BatchSender {
     ///
     /// @throws Stopped if an earlier one has failed
     void send(Batch batch) throws InterruptedException {
+        send(batch, false);
+    }
+
+    private void send(Batch batch, boolean isRepeat) throws InterruptedException {
         requireRunning();
         window.enter(batch.bytes());
         long enteredNanos = System.nanoTime();
@@ -105,7 +109,7 @@ final class BatchSender {
         CompletableFuture<Boolean> before =
                 Objects.requireNonNullElse(lastOfKey.put(batch.partitionKey(), ended), DONE);
         var _ =
-                before.thenCompose(_ -> store(batch, storedBefore, false))
+                before.thenCompose(_ -> store(batch, storedBefore, isRepeat))
                         .whenComplete((_, failed) -> {
                             if (failed != null) {
                                 stop(batch, unwrap(failed));
@@ -130,7 +134,7 @@ final class BatchSender {
             int done = storeInOrder(run);
             if (done == 0) {
                 // Alone, it is repeated, split or refused like any other.
-                send(run.getFirst());
+                send(run.getFirst(), true);
                 done = 1;
             }
             next += done;
@@ -170,7 +174,10 @@ final class BatchSender {
             return 0;
         }
         for (int i = 0; i < results.size(); i++) {
-            count(run.get(i).lines().size(), results.get(i).isDuplicate());
+            // Earlier imports in order have stored the first events. A duplicate after a new event
+            // is an earlier attempt of this one.
+            boolean hasNewEvents = stored.get() > duplicates.get();
+            count(run.get(i).lines().size(), results.get(i).isDuplicate() && !hasNewEvents);
         }
         return results.size();
     }

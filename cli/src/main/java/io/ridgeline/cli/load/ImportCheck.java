@@ -47,6 +47,7 @@ public final class ImportCheck {
     private final RidgelineClient client;
     private final EventHasher hasher = new EventHasher();
     private final MessageDigest totalDigest = EventHasher.sha256();
+    private boolean hasScanFailed;
     private long events;
     private long lastOrdinal;
     private long inversions;
@@ -72,7 +73,7 @@ public final class ImportCheck {
     /// @param isResent whether an event was found to be a copy with other metadata
     @Nullable InputEvent firstMismatch(List<InputEvent> imported, Predicate<InputEvent> isResent) {
         Map<InputEvent, Copy> copies = new IdentityHashMap<>();
-        if (imported.size() >= SCANNED_EVENTS_MIN) {
+        if (!hasScanFailed && imported.size() >= SCANNED_EVENTS_MIN) {
             scan(imported, copies);
         }
         lookUp(imported.stream().filter(each -> !copies.containsKey(each)).toList(), copies);
@@ -95,7 +96,7 @@ public final class ImportCheck {
         return inversions == 0
                 ? Optional.empty()
                 : Optional.of(
-                        "the cluster order differs from that of the source in %,d places, first at %s %d; each stream has its order. A coordinator has changed during a pipelined import, or an import was unordered. To get the exact order, import into an empty cluster"
+                        "the cluster order differs from that of the source in %,d places, first at %s %d; each stream has its order. This happens if a coordinator changes during a pipelined import, or if earlier imports had other options. To get the exact order, import into an empty cluster"
                                 .formatted(inversions, unit, firstInversion));
     }
 
@@ -136,6 +137,7 @@ public final class ImportCheck {
             }
         } catch (RidgelineException _) {
             // Unlike this read, the lookups need no other partitions than those of their events.
+            hasScanFailed = true;
         }
     }
 

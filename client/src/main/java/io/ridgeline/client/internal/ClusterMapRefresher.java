@@ -54,7 +54,7 @@ public final class ClusterMapRefresher implements AutoCloseable {
     }
 
     /// Asks a server as [#refresh] does, unless the last request has only just begun.
-    synchronized void refreshIfDue() {
+    public synchronized void refreshIfDue() {
         if (System.nanoTime() - startedNanos >= PAUSE_NANOS) {
             refresh();
         }

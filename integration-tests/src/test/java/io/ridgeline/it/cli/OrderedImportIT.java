@@ -42,6 +42,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 @Tag("ci")
 class OrderedImportIT {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final String SYNCS = "ridgeline_sync_seconds_count";
     private static final String DISORDER = "the cluster order differs";
 
     private final Path folder = TestEnvironment.folder(OrderedImportIT.class, "cluster");
@@ -138,6 +139,26 @@ class OrderedImportIT {
     }
 
     @Test
+    void aClientFindsANewCoordinatorAfterOneForwardedAppend() {
+        List<Append> appends = IntStream.range(0, 10).mapToObj(_ -> appendIn(0)).toList();
+        appendAll(List.of(appendIn(0)));
+        try (RidgelineClient operator = RidgelineClient.connect(cluster.addresses())) {
+            cluster.eventually(
+                    PATIENCE,
+                    () -> {
+                        operator.operations().transfer(0, "n2");
+                        cluster.numbers()
+                                .forEach(each ->
+                                        assertThat(cluster.coordinators(each)).containsEntry(0, 2));
+                    });
+        }
+
+        appendAll(appends.subList(0, 1));
+
+        assertThat(client.appendInOrder(appends.subList(1, 10))).hasSize(9);
+    }
+
+    @Test
     void nothingFollowsAnAppendThatFails() {
         Append first = appendIn(0);
         Append conflict = appendIn(1).expect(Expect.version(5));
@@ -179,7 +200,9 @@ class OrderedImportIT {
     void anImportKeepsTheOrderBetweenStreamsAndRunsAndNoticesAChangedEvent() throws IOException {
         try (FakeKurrentDb source = new FakeKurrentDb()) {
             List<UUID> ids = fill(source, 1_200);
+            double syncs = cluster.node(1).metric(SYNCS);
             assertThat(importFrom(source).out()).contains("1,200 new events");
+            assertThat(cluster.node(1).metric(SYNCS) - syncs).isBetween(1.0, 300.0);
             ids.addAll(fill(source, 300));
 
             Outcome second = importFrom(source);
@@ -225,8 +248,12 @@ class OrderedImportIT {
 
             cluster.kill(1);
 
+            assertThat(running).isNotDone();
             Outcome outcome = running.join();
             assertThat(outcome.exit()).as(outcome.err()).isZero();
+            assertThat(outcome.out())
+                    .contains("6,000 new events")
+                    .doesNotContain("already existed");
             List<RecordedEvent> events = stored();
             assertThat(events).hasSameSizeAs(ids);
             for (int stream = 0; stream < 20; stream++) {

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 record AppendRouter(NodeContext context, RemoteNodes remoteNodes, AdmissionControl admission) {
     private static final long RETRY_AFTER_MILLIS = 50;
     private static final Refusal OTHER_SHARD =
-            Refusal.of(ErrorCode.NOT_READY, "an earlier append is in another bucket");
+            Refusal.of(ErrorCode.NOT_READY, "an earlier append has another coordinator or bucket");
 
     /// {@return why a valid append cannot be submitted; null if it can}
     @Nullable Refusal check(ParsedAppend append, Transaction transaction, CallAccess access) {
@@ -194,9 +194,10 @@ record AppendRouter(NodeContext context, RemoteNodes remoteNodes, AdmissionContr
                 return new PendingAppend(append.bytes(), obstacle);
             }
             Partition partition = context.partitions().ofKey(transaction.partitionKey());
+            boolean isCoordinator = partition.published().role() == Role.COORDINATING;
             if (isForOneShard
                     && !batches.isEmpty()
-                    && !batches.containsKey(partition.loop().bucketNumber())) {
+                    && !(isCoordinator && batches.containsKey(partition.loop().bucketNumber()))) {
                 return new PendingAppend(append.bytes(), OTHER_SHARD);
             }
             if (!admission.tryAcquire(append.bytes())) {
@@ -204,7 +205,7 @@ record AppendRouter(NodeContext context, RemoteNodes remoteNodes, AdmissionContr
             }
             long timeoutNanos = TimeUnit.MILLISECONDS.toNanos(append.timeoutMillis());
             long deadline = earlier(nowNanos + timeoutNanos, deadlineNanos);
-            return partition.published().role() == Role.COORDINATING
+            return isCoordinator
                     ? queueHere(append, transaction, partition, deadline)
                     : queueForwarded(append, transaction, partition, deadline);
         }

@@ -2,6 +2,7 @@ package io.ridgeline.runtime.append;
 
 import io.grpc.ServerCall;
 import io.ridgeline.api.wire.MalformedProtoException;
+import io.ridgeline.api.v1.AppendInOrderResponse;
 import io.ridgeline.engine.request.AppendResult;
 import io.ridgeline.runtime.access.CallAccess;
 import io.ridgeline.runtime.append.message.AppendLimits;
@@ -24,6 +25,9 @@ import java.util.concurrent.CompletableFuture;
 
 /// The entry point for appends. Thread-safe.
 public final class AppendService {
+    /// The usual size of an `AppendResponse`.
+    private static final int RESPONSE_BYTES = 64;
+
     private final NodeContext context;
     private final UnreadResponses unreadResponses;
     private final AdmissionControl admission;
@@ -112,16 +116,21 @@ public final class AppendService {
     private void answer(PendingAppend append, CompletableFuture<EncodedMessage> result) {
         AppendResult.Appended appended = append.appended();
         if (appended != null) {
-            ProtoOutput out = new ProtoOutput(64);
-            AppendResponseWriter.writeResponse(out, appended);
-            Partition forwarded = append.forwardedPartition();
-            if (forwarded != null) {
-                AppendResponseWriter.writeResponseCoordinator(
-                        out, CoordinatorHint.of(forwarded, dependencies.addresses()));
-            }
+            ProtoOutput out = new ProtoOutput(RESPONSE_BYTES);
+            writeResponse(out, append, appended);
             result.complete(out.toMessage());
         } else {
             result.completeExceptionally(failureOf(append));
+        }
+    }
+
+    private void writeResponse(
+            ProtoOutput out, PendingAppend append, AppendResult.Appended appended) {
+        AppendResponseWriter.writeResponse(out, appended);
+        Partition forwarded = append.forwardedPartition();
+        if (forwarded != null) {
+            AppendResponseWriter.writeResponseCoordinator(
+                    out, CoordinatorHint.of(forwarded, dependencies.addresses()));
         }
     }
 
@@ -164,13 +173,16 @@ public final class AppendService {
         if (appends.getFirst().appended() == null) {
             throw failureOf(appends.getFirst());
         }
-        ProtoOutput out = new ProtoOutput(64 * appends.size());
-        appends.stream()
-                .map(PendingAppend::appended)
-                .takeWhile(Objects::nonNull)
-                .forEach(appended ->
-                        AppendResponseWriter.writeResultInOrder(
-                                out, Objects.requireNonNull(appended)));
+        ProtoOutput out = new ProtoOutput(RESPONSE_BYTES * appends.size());
+        for (PendingAppend append : appends) {
+            AppendResult.Appended appended = append.appended();
+            if (appended == null) {
+                break;
+            }
+            int begun = out.begin(AppendInOrderResponse.RESULTS_FIELD_NUMBER, RESPONSE_BYTES);
+            writeResponse(out, append, appended);
+            out.end(begun, RESPONSE_BYTES);
+        }
         return out.toMessage();
     }
 

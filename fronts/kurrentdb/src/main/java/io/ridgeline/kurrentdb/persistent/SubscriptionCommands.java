@@ -159,7 +159,7 @@ public final class SubscriptionCommands {
         if (!isWorkQueue && settings.mode() != group.getDefinition().getMode()) {
             throw RefusedException.invalid(
                     "consumer_strategy",
-                    "cannot be changed to or from DispatchToSingle or PinnedByCorrelation; create another subscription");
+                    "cannot be changed between one with a single active consumer (DispatchToSingle, PinnedByCorrelation) and another; create another subscription");
         }
         GroupDefinition definition =
                 isWorkQueue

@@ -19,7 +19,6 @@ import static io.ridgeline.api.v1.StreamVersions.STREAM_FIELD_NUMBER;
 
 import io.ridgeline.api.forms.Ids;
 import io.ridgeline.api.v1.AppendAcrossResponse;
-import io.ridgeline.api.v1.AppendInOrderResponse;
 import io.ridgeline.api.v1.PartitionCoordinator;
 import io.ridgeline.api.v1.Position;
 import io.ridgeline.engine.request.AppendResult;
@@ -65,13 +64,6 @@ public final class AppendResponseWriter {
     /// Writes the coordinator of the partition into an `AppendResponse`.
     public static void writeResponseCoordinator(ProtoOutput out, PartitionCoordinator coordinator) {
         out.sized(COORDINATOR_FIELD_NUMBER, coordinator.toByteArray());
-    }
-
-    /// Writes a result into an `AppendInOrderResponse`.
-    public static void writeResultInOrder(ProtoOutput out, AppendResult.Appended appended) {
-        int begun = out.begin(AppendInOrderResponse.RESULTS_FIELD_NUMBER, SHORT);
-        writeResponse(out, appended);
-        out.end(begun, SHORT);
     }
 
     /// Writes the fields of an `AppendAcrossResponse`.
