@@ -2,9 +2,9 @@ package io.ridgeline.cli.load;
 
 import io.ridgeline.admin.input.InputEvent;
 import io.ridgeline.api.forms.ErrorKinds;
+import io.ridgeline.cli.output.UserError;
 import io.ridgeline.client.Append;
 import io.ridgeline.client.AppendResult;
-import io.ridgeline.cli.output.UserError;
 import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.Expect;
 import io.ridgeline.client.Outcome;

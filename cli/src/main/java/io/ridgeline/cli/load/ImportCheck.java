@@ -3,25 +3,25 @@ package io.ridgeline.cli.load;
 import io.ridgeline.admin.input.EventHasher;
 import io.ridgeline.admin.input.InputEvent;
 import io.ridgeline.client.EventData;
+import io.ridgeline.client.EventIterator;
 import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.RidgelineException;
+import io.ridgeline.client.Source;
 import io.ridgeline.client.Tag;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
-import java.util.HexFormat;
-import java.util.Iterator;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.IdentityHashMap;
-import java.util.Map;
-import java.util.UUID;
-import io.ridgeline.client.EventIterator;
-import io.ridgeline.client.Source;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Predicate;
@@ -72,7 +72,7 @@ public final class ImportCheck {
     ///
     /// @param isResent whether an event was found to be a copy with other metadata
     @Nullable InputEvent firstMismatch(List<InputEvent> imported, Predicate<InputEvent> isResent) {
-        Map<InputEvent, Copy> copies = new IdentityHashMap<>();
+        IdentityHashMap<InputEvent, Copy> copies = new IdentityHashMap<>();
         if (!hasScanFailed && imported.size() >= SCANNED_EVENTS_MIN) {
             scan(imported, copies);
         }
@@ -111,7 +111,7 @@ public final class ImportCheck {
     }
 
     /// Finds the events that closely follow the first one in the cluster order.
-    private void scan(List<InputEvent> imported, Map<InputEvent, Copy> copies) {
+    private void scan(List<InputEvent> imported, IdentityHashMap<InputEvent, Copy> copies) {
         InputEvent first = imported.getFirst();
         long start =
                 client.get(first.event().id(), first.partitionKey())
@@ -141,7 +141,7 @@ public final class ImportCheck {
         }
     }
 
-    private void lookUp(List<InputEvent> wanted, Map<InputEvent, Copy> copies) {
+    private void lookUp(List<InputEvent> wanted, IdentityHashMap<InputEvent, Copy> copies) {
         Deque<CompletableFuture<Optional<RecordedEvent>>> lookups = new ArrayDeque<>();
         Iterator<InputEvent> ahead = wanted.iterator();
         for (InputEvent source : wanted) {

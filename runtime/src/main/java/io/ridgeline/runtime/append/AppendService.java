@@ -1,8 +1,8 @@
 package io.ridgeline.runtime.append;
 
 import io.grpc.ServerCall;
-import io.ridgeline.api.wire.MalformedProtoException;
 import io.ridgeline.api.v1.AppendInOrderResponse;
+import io.ridgeline.api.wire.MalformedProtoException;
 import io.ridgeline.engine.request.AppendResult;
 import io.ridgeline.runtime.access.CallAccess;
 import io.ridgeline.runtime.append.message.AppendLimits;

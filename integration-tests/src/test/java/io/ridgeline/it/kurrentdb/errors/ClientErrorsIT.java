@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.junit.jupiter.api.DynamicNode;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
@@ -105,6 +106,6 @@ class ClientErrorsIT {
         assumeTrue(
                 results.containsKey(cell) || !stage.needsFullDisk(),
                 "only root can mount a disk to fill");
-        return results.get(cell);
+        return Objects.requireNonNull(results.get(cell));
     }
 }

@@ -10,27 +10,28 @@ import io.kurrent.dbclient.KurrentDBClient;
 import io.kurrent.dbclient.KurrentDBPersistentSubscriptionsClient;
 import io.kurrent.dbclient.PersistentSubscriptionListener;
 import io.kurrent.dbclient.SubscriptionListener;
+import io.ridgeline.api.v1.EventStoreGrpc.EventStoreBlockingStub;
+import io.ridgeline.api.v1.SubscribeRequest;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.SchemaDefinition;
 import io.ridgeline.it.process.Certificates;
 import io.ridgeline.it.process.Cli;
-import io.ridgeline.it.process.LocalCluster;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.UUID;
-import java.util.List;
-import java.util.function.UnaryOperator;
-import java.util.stream.IntStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import io.ridgeline.api.v1.SubscribeRequest;
-import io.ridgeline.api.v1.EventStoreGrpc.EventStoreBlockingStub;
 import io.ridgeline.it.process.Findings;
+import io.ridgeline.it.process.LocalCluster;
 import io.ridgeline.it.process.Node;
 import io.ridgeline.it.process.SegmentFiles;
 import io.ridgeline.it.process.TmpfsDisk;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 
 /// Three nodes with logins and TLS, which have the data that the table names, and go through the
@@ -198,7 +199,7 @@ final class FailingCluster implements AutoCloseable {
             case DAMAGED -> damageAnEvent();
             case OUT_OF_MEMORY -> useUpMemory();
             case SICK, DISK_FULL -> {
-                disks.get(node).fillExcept(FREE_BYTES);
+                Objects.requireNonNull(disks.get(node)).fillExcept(FREE_BYTES);
                 Findings.awaitSick(cluster.node(node), "its disk is full");
             }
             case REMOVED -> {
