@@ -223,6 +223,30 @@ class IdleClientsIT {
         assertServesNewClients();
     }
 
+    /// After the pause, the node reads from all connections before it runs any other task.
+    @Test
+    void unfinishedHttpRequestsThatArriveAtOnceCannotFillTheDirectMemory() {
+        for (int i = 0; i < 4_500; i++) {
+            connect(node.managementPort(), _ -> {});
+        }
+        byte[] bytes = ("GET /v1/events?" + "x".repeat(60_000)).getBytes(US_ASCII);
+
+        node.signal("STOP");
+        try {
+            for (RawHttp2Connection connection : connections) {
+                try {
+                    connection.send(bytes);
+                } catch (IOException _) {
+                    // The node had no memory for it.
+                }
+            }
+        } finally {
+            node.signal("CONT");
+        }
+
+        assertServesNewClients();
+    }
+
     /// Such requests took the memory for new connections, so probes failed until they timed out.
     @Test
     void appendsWhoseBodiesStallAreRefusedBeforeNewConnections() throws IOException {

@@ -342,21 +342,12 @@ public final class LocalCluster implements AutoCloseable {
 
     /// Pauses a node with SIGSTOP.
     public void pause(int number) {
-        signal(number, "STOP");
+        node(number).signal("STOP");
     }
 
     /// Resumes a paused node.
     public void resume(int number) {
-        signal(number, "CONT");
-    }
-
-    private void signal(int number, String name) {
-        Outcome outcome =
-                Command.of(folder, "kill", "-" + name, Long.toString(node(number).process().pid()))
-                        .run();
-        if (outcome.exit() != 0) {
-            throw new AssertionError("kill: " + outcome);
-        }
+        node(number).signal("CONT");
     }
 
     /// {@return whether `libfaketime` is installed, which [#shiftClock] needs}

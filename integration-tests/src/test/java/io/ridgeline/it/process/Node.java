@@ -41,6 +41,7 @@ public final class Node implements AutoCloseable {
 
     private final Command.Running running;
     private final Path data;
+    private final Path folder;
     private final JsonNode ready;
     private final ManagedChannel channel;
 
@@ -55,6 +56,7 @@ public final class Node implements AutoCloseable {
         this.authority = launcher.authority;
         this.running = running;
         this.data = launcher.data;
+        this.folder = launcher.folder;
         this.ready = ready;
         this.channel = newChannel();
     }
@@ -271,6 +273,15 @@ public final class Node implements AutoCloseable {
         Outcome outcome = running.await(Duration.ofSeconds(60));
         channel.shutdownNow();
         return outcome;
+    }
+
+    /// Sends a signal, such as `STOP`, to the process.
+    public void signal(String name) {
+        Outcome outcome =
+                Command.of(folder, "kill", "-" + name, Long.toString(process().pid())).run();
+        if (outcome.exit() != 0) {
+            throw new AssertionError("kill: " + outcome);
+        }
     }
 
     @Override

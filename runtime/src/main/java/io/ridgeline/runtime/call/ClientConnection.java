@@ -45,6 +45,8 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
     /// The parser keeps a buffer for the longest line until the connection ends.
     private long longestHeadBytes = HEAD_BYTES;
 
+    private boolean hasEnded;
+
     private ClientConnection(ClientBudget budget, Channel channel, boolean isHttp, long bytes) {
         this.budget = budget;
         this.channel = channel;
@@ -85,8 +87,27 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
 
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
-        countHead(Math.min(pendingBytes, HEAD_BYTES_MAX));
+        boolean hasLongHead = pendingBytes > HEAD_BYTES;
+        if (hasLongHead && takenBytes.get() == CLOSED) {
+            // An evicted connection has no memory for the beginning of a long request.
+            closeNow();
+        } else {
+            countHead(Math.min(pendingBytes, HEAD_BYTES_MAX));
+        }
         context.fireChannelReadComplete();
+        if (hasLongHead && !channel.isOpen()) {
+            // Netty would report the end only after it has read from all other ready connections.
+            // Their parsers together would keep more than the direct memory until then.
+            channelInactive(context);
+        }
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext context) {
+        if (!hasEnded) {
+            hasEnded = true;
+            context.fireChannelInactive();
+        }
     }
 
     private void countHead(long bytes) {
