@@ -82,6 +82,8 @@ final class FailingCluster implements AutoCloseable {
                         node ->
                                 secured.apply(node)
                                         .with("ridgeline.storage.file.cache-size", "0")
+                                        .with("ridgeline.timings.write-timeout", "2s")
+                                        .with("ridgeline.timings.write-timeout-max", "2s")
                                         .environment("RIDGELINE_HEAP", "128m"));
         cluster =
                 LocalCluster.of(
