@@ -325,8 +325,8 @@ public final class Comparison implements Callable<Integer> {
             inNewFolder((_, folder) -> System.out.print(BulkTable.measure(root, folder, seconds)));
         }
         if (onlyKurrentDb) {
-            inNewFolder(
-                    (_, folder) -> System.out.print(new KurrentDbTable(root, folder).measure()));
+            inNewFolder((_, folder) ->
+                    System.out.print(new KurrentDbMigrationTable(root, folder).measure()));
         }
         if (onlyOrder) {
             inNewFolder((_, folder) ->

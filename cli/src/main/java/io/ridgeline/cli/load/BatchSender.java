@@ -36,7 +36,7 @@ final class BatchSender {
             Set.of(ErrorCode.INVALID_REQUEST, ErrorCode.TOO_LARGE, ErrorCode.SCHEMA_MISMATCH);
     private static final CompletableFuture<Boolean> DONE = CompletableFuture.completedFuture(true);
 
-    /// A node takes a message of this size whatever its limit on transactions is.
+    /// The maximum size of a call. It does not depend on the node's limit for transactions.
     private static final long RUN_BYTES_MAX = 1 << 20;
 
     private final RidgelineClient client;

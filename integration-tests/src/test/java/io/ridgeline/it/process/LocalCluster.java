@@ -424,7 +424,7 @@ public final class LocalCluster implements AutoCloseable {
                 .orElseThrow();
     }
 
-    /// Repeats a test until it passes, whatever it throws, and prints the logs if it does not.
+    /// Repeats a test until it passes, and ignores its exceptions. Prints the logs on a timeout.
     public void eventually(Duration patience, ThrowingRunnable test) {
         logOnFailure(() ->
                 Awaitility.await()

@@ -31,8 +31,7 @@ record SubscriptionSettings(SubscriptionInfo info) {
     private static final String ROUND_ROBIN = "RoundRobin";
     private static final String PINNED = "Pinned";
 
-    /// Groups do not look into metadata. One consumer for everything also keeps the events of each
-    /// correlation id together.
+    /// Served by a single active consumer, because groups cannot route by metadata.
     private static final String BY_CORRELATION = "PinnedByCorrelation";
 
     private static final Set<String> STRATEGIES =

@@ -82,8 +82,6 @@ final class FailingCluster implements AutoCloseable {
                         node ->
                                 secured.apply(node)
                                         .with("ridgeline.storage.file.cache-size", "0")
-                                        .with("ridgeline.timings.write-timeout", "2s")
-                                        .with("ridgeline.timings.write-timeout-max", "2s")
                                         .environment("RIDGELINE_HEAP", "128m"));
         cluster =
                 LocalCluster.of(
@@ -102,9 +100,13 @@ final class FailingCluster implements AutoCloseable {
         cluster.launcher(FIRST).withoutHandOver();
         cluster.launcher(SECOND).with("ridgeline.kurrentdb.redirects", "true");
         cluster.launcher(LAST).withoutHandOver();
-        // Shortens the time for which it repeats calls without a quorum.
-        cluster.launcher(LAST)
-                .with("ridgeline.timings.write-timeout", "2s")
+        shortenRetries(cluster.launcher(LAST));
+        shortenRetries(single.launcher(FIRST));
+    }
+
+    /// Shortens the time for which a node repeats calls that lack a quorum or memory.
+    private static void shortenRetries(Node.Launcher node) {
+        node.with("ridgeline.timings.write-timeout", "2s")
                 .with("ridgeline.timings.write-timeout-max", "2s");
     }
 

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// Measures what a move from KurrentDB needs: the replay of a category, and the import. A node of
 /// Ridgeline stands in for KurrentDB as the source. Each event is in another stream than the one
 /// before.
-final class KurrentDbTable {
+final class KurrentDbMigrationTable {
     private static final int TURNS = 3;
     private static final int EVENTS = 200_000;
 
@@ -40,7 +40,7 @@ final class KurrentDbTable {
     private final Path folder;
 
     /// @param folder an empty directory
-    KurrentDbTable(Path root, Path folder) {
+    KurrentDbMigrationTable(Path root, Path folder) {
         this.root = root;
         this.folder = folder;
     }
