@@ -44,16 +44,14 @@ record AppendAcross(
             throw RefusedException.invalid(
                     "message", "is not an AppendAcrossRequest: " + e.getMessage());
         }
-        long timeoutMillis = request.timeoutMillis();
-        return dependencies.check().isNeeded(request.parts())
-                ? dependencies
-                        .check()
-                        .check(request.parts())
-                        .thenCompose(checked ->
-                                start(
-                                        new AppendRequestParser.ParsedParts(checked, timeoutMillis),
-                                        callDeadlineNanos))
-                : start(request, callDeadlineNanos);
+        return dependencies
+                .check()
+                .checkIfNeeded(request.parts())
+                .thenCompose(checked ->
+                        start(
+                                new AppendRequestParser.ParsedParts(
+                                        checked, request.timeoutMillis()),
+                                callDeadlineNanos));
     }
 
     private CompletableFuture<EncodedMessage> start(

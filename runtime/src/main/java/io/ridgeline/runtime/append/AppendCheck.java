@@ -13,4 +13,9 @@ public interface AppendCheck {
     ///
     /// @return the appends in the same order, of which some may be refused or have a mismatch
     CompletableFuture<List<ParsedAppend>> check(List<ParsedAppend> appends);
+
+    /// {@return the result of [#check], or at once the same appends if they need none}
+    default CompletableFuture<List<ParsedAppend>> checkIfNeeded(List<ParsedAppend> appends) {
+        return isNeeded(appends) ? check(appends) : CompletableFuture.completedFuture(appends);
+    }
 }

@@ -1,7 +1,12 @@
 package io.ridgeline.runtime.append;
 
+import io.ridgeline.api.wire.MalformedProtoException;
 import io.ridgeline.runtime.append.message.AppendLimits;
+import io.ridgeline.runtime.append.message.AppendRequestParser;
+import io.ridgeline.runtime.append.message.ParsedAppend;
 import io.ridgeline.runtime.refusal.Addresses;
+import io.ridgeline.runtime.refusal.RefusedException;
+import java.util.List;
 
 /// What a call needs to parse, check, route and answer its appends, in that order.
 ///
@@ -13,4 +18,24 @@ record AppendDependencies(
         long callBytesMax,
         AppendCheck check,
         AppendRouter router,
-        Addresses addresses) {}
+        Addresses addresses) {
+
+    /// {@return the appends of a message that is a list of them; at least one}
+    ///
+    /// @param type the name of the message, for errors
+    /// @throws RefusedException if it is malformed
+    List<ParsedAppend> parseList(byte[] message, String type) {
+        List<ParsedAppend> parsed;
+        try {
+            parsed =
+                    AppendRequestParser.parseStreamRequest(
+                            message, callAppendsMax, limits, System.currentTimeMillis() * 1_000);
+        } catch (MalformedProtoException e) {
+            throw RefusedException.invalid("message", "is not an " + type + ": " + e.getMessage());
+        }
+        if (parsed.isEmpty()) {
+            throw RefusedException.invalid("appends", "is empty");
+        }
+        return parsed;
+    }
+}

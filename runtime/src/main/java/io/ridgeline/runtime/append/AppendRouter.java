@@ -126,9 +126,7 @@ record AppendRouter(NodeContext context, RemoteNodes remoteNodes, AdmissionContr
         Routing routing = new Routing(access, deadlineNanos, onAnswered, false);
         List<PendingAppend> pending = new ArrayList<>(appends.size());
         for (ParsedAppend append : appends) {
-            PendingAppend routed = routing.route(append);
-            routed.setMismatch(append.mismatch());
-            pending.add(routed);
+            pending.add(routing.route(append));
         }
         return new RoutedAppends(pending, routing.batches.values());
     }
@@ -151,7 +149,6 @@ record AppendRouter(NodeContext context, RemoteNodes remoteNodes, AdmissionContr
         Routing routing = new Routing(access, deadlineNanos, onAnswered, true);
         for (ParsedAppend append : appends) {
             PendingAppend routed = routing.route(append);
-            routed.setMismatch(append.mismatch());
             pending.add(routed);
             if (routed.isAnswered() || routed.forwardedPartition() != null) {
                 break;
@@ -260,6 +257,7 @@ record AppendRouter(NodeContext context, RemoteNodes remoteNodes, AdmissionContr
                 batch.trace(
                         pending, TracedWrite.of(partition.id(), transaction, append.traceparent()));
             }
+            pending.setMismatch(append.mismatch());
             batch.add(
                     new ExecuteTransaction(
                             partition.id(),

@@ -20,7 +20,6 @@ import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.wire.EncodedMessage;
 import io.ridgeline.runtime.wire.ProtoOutput;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
 /// The entry point for appends. Thread-safe.
@@ -79,13 +78,10 @@ public final class AppendService {
         } catch (MalformedProtoException e) {
             throw RefusedException.invalid("message", "is not an AppendRequest: " + e.getMessage());
         }
-        return checked(parsed).thenAccept(checked -> route(checked, caller, deadlineNanos, result));
-    }
-
-    private CompletableFuture<List<ParsedAppend>> checked(List<ParsedAppend> parsed) {
-        return dependencies.check().isNeeded(parsed)
-                ? dependencies.check().check(parsed)
-                : CompletableFuture.completedFuture(parsed);
+        return dependencies
+                .check()
+                .checkIfNeeded(parsed)
+                .thenAccept(checked -> route(checked, caller, deadlineNanos, result));
     }
 
     private void route(
@@ -120,7 +116,8 @@ public final class AppendService {
             writeResponse(out, append, appended);
             result.complete(out.toMessage());
         } else {
-            result.completeExceptionally(failureOf(append));
+            result.completeExceptionally(
+                    new RefusedException(append.failure(dependencies.addresses())));
         }
     }
 
@@ -134,36 +131,14 @@ public final class AppendService {
         }
     }
 
-    private RefusedException failureOf(PendingAppend append) {
-        Refusal refusal = append.refusal();
-        return new RefusedException(
-                refusal != null
-                        ? refusal
-                        : AppendRefusals.of(
-                                Objects.requireNonNull(append.result()), dependencies.addresses()));
-    }
-
     /// {@return the response to an `AppendInOrderRequest`}
     ///
     /// @throws RefusedException if it is malformed
     public CompletableFuture<EncodedMessage> appendInOrder(
             byte[] message, CallAccess caller, long deadlineNanos) {
-        List<ParsedAppend> parsed;
-        try {
-            parsed =
-                    AppendRequestParser.parseStreamRequest(
-                            message,
-                            dependencies.callAppendsMax(),
-                            dependencies.limits(),
-                            System.currentTimeMillis() * 1_000);
-        } catch (MalformedProtoException e) {
-            throw RefusedException.invalid(
-                    "message", "is not an AppendInOrderRequest: " + e.getMessage());
-        }
-        if (parsed.isEmpty()) {
-            throw RefusedException.invalid("appends", "is empty");
-        }
-        return checked(parsed)
+        return dependencies
+                .check()
+                .checkIfNeeded(dependencies.parseList(message, "AppendInOrderRequest"))
                 .thenCompose(checked ->
                         dependencies.router().submitInOrder(checked, caller, deadlineNanos))
                 .thenApply(this::responseInOrder);
@@ -171,7 +146,7 @@ public final class AppendService {
 
     private EncodedMessage responseInOrder(List<PendingAppend> appends) {
         if (appends.getFirst().appended() == null) {
-            throw failureOf(appends.getFirst());
+            throw new RefusedException(appends.getFirst().failure(dependencies.addresses()));
         }
         ProtoOutput out = new ProtoOutput(RESPONSE_BYTES * appends.size());
         for (PendingAppend append : appends) {

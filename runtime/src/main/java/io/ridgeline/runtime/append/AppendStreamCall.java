@@ -3,10 +3,8 @@ package io.ridgeline.runtime.append;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
-import io.ridgeline.api.wire.MalformedProtoException;
 import io.ridgeline.engine.request.AppendResult;
 import io.ridgeline.runtime.access.CallAccess;
-import io.ridgeline.runtime.append.message.AppendRequestParser;
 import io.ridgeline.runtime.append.message.AppendResponseWriter;
 import io.ridgeline.runtime.append.message.ParsedAppend;
 import io.ridgeline.runtime.call.CallFailure;
@@ -95,21 +93,9 @@ final class AppendStreamCall extends ServerCall.Listener<byte[]> {
         }
         List<ParsedAppend> parsed;
         try {
-            parsed =
-                    AppendRequestParser.parseStreamRequest(
-                            message,
-                            dependencies.callAppendsMax(),
-                            dependencies.limits(),
-                            nowMicros());
+            parsed = dependencies.parseList(message, "AppendStreamRequest");
         } catch (RefusedException e) {
             endWith(e.refusal());
-            return;
-        } catch (MalformedProtoException e) {
-            endWith(Refusal.invalid("message", "is not an AppendStreamRequest: " + e.getMessage()));
-            return;
-        }
-        if (parsed.isEmpty()) {
-            endWith(Refusal.invalid("appends", "is empty"));
             return;
         }
         if (dependencies.check().isNeeded(parsed)) {
@@ -164,10 +150,6 @@ final class AppendStreamCall extends ServerCall.Listener<byte[]> {
         if (hasRefusals || pause) {
             drain();
         }
-    }
-
-    private static long nowMicros() {
-        return System.currentTimeMillis() * 1_000;
     }
 
     private void endWith(Refusal refusal) {
@@ -285,14 +267,11 @@ final class AppendStreamCall extends ServerCall.Listener<byte[]> {
     }
 
     private void write(ProtoOutput out, PendingAppend append) {
-        Refusal refusal = append.refusal();
-        if (refusal != null) {
-            AppendResponseWriter.writeResult(out, refusal);
-        } else if (append.result() instanceof AppendResult.Appended appended) {
+        AppendResult.Appended appended = append.appended();
+        if (appended != null) {
             AppendResponseWriter.writeResult(out, appended);
-        } else if (append.result() != null) {
-            AppendResponseWriter.writeResult(
-                    out, AppendRefusals.of(append.result(), dependencies.addresses()));
+        } else {
+            AppendResponseWriter.writeResult(out, append.failure(dependencies.addresses()));
         }
     }
 }

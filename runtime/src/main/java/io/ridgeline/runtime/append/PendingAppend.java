@@ -1,9 +1,11 @@
 package io.ridgeline.runtime.append;
 
 import io.ridgeline.engine.request.AppendResult;
+import io.ridgeline.runtime.refusal.Addresses;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.remote.ForwardedAppend;
 import io.ridgeline.runtime.shard.Partition;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -85,9 +87,12 @@ final class PendingAppend implements Consumer<AppendResult> {
         return result instanceof AppendResult.Appended success ? success : null;
     }
 
-    @Nullable Refusal refusal() {
-        return mismatch != null && result instanceof AppendResult.VersionConflict
-                ? mismatch
-                : refusal;
+    /// {@return the error of an append that was answered, but not [#appended]}
+    Refusal failure(Addresses addresses) {
+        if (mismatch != null && result instanceof AppendResult.VersionConflict) {
+            return mismatch;
+        }
+        Refusal early = refusal;
+        return early != null ? early : AppendRefusals.of(Objects.requireNonNull(result), addresses);
     }
 }
