@@ -50,7 +50,6 @@ final class Projections implements AutoCloseable {
     private static final List<String> GROUPS = List.of("type-totals", "account-totals");
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 
-    private final Path folder;
     private final TestDatabase server;
     private final Map<String, String> database;
     private final Command example;
@@ -65,7 +64,6 @@ final class Projections implements AutoCloseable {
     private volatile boolean finishing;
 
     Projections(Path folder, String addresses, int partitions, Random seeds) throws Exception {
-        this.folder = folder;
         server = TestDatabase.start(folder.resolve("totals"), Map.of());
         database = TestDatabase.with(server.newSettings(), "schema", "public");
         String url = database.get("url") + "?user=" + database.get("username");
@@ -157,27 +155,15 @@ final class Projections implements AutoCloseable {
         assertThat(instance.process().isAlive()).as(instance.err()).isTrue();
         String signal = List.of("KILL", "TERM", "STOP").get(random.nextInt(3));
         System.out.println("chaos: SIG" + signal + " for instance " + victim);
-        signal(instance, signal);
+        instance.signal(signal);
         if (signal.equals("STOP")) {
             // Long enough to be replaced, or not.
             TimeUnit.MILLISECONDS.sleep(4_000 + random.nextInt(5_000));
-            signal(instance, "CONT");
+            instance.signal("CONT");
         } else {
             instance.await(PATIENCE);
             instances.set(victim, example.start());
         }
-    }
-
-    private void signal(Command.Running instance, String signal) {
-        assertThat(
-                        Command.of(
-                                        folder,
-                                        "kill",
-                                        "-" + signal,
-                                        Long.toString(instance.process().pid()))
-                                .run()
-                                .exit())
-                .isZero();
     }
 
     /// Ends the load, and checks the tables.

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -178,6 +179,15 @@ public final class Command {
         /// {@return the process}
         public Process process() {
             return process;
+        }
+
+        /// Sends a signal, such as `STOP`, to the process.
+        public void signal(String name) {
+            Path folder = Objects.requireNonNull(out.toPath().getParent());
+            Outcome outcome = of(folder, "kill", "-" + name, Long.toString(process.pid())).run();
+            if (outcome.exit() != 0) {
+                throw new AssertionError("kill: " + outcome);
+            }
         }
 
         /// {@return the standard output so far}

@@ -41,7 +41,6 @@ public final class Node implements AutoCloseable {
 
     private final Command.Running running;
     private final Path data;
-    private final Path folder;
     private final JsonNode ready;
     private final ManagedChannel channel;
 
@@ -56,7 +55,6 @@ public final class Node implements AutoCloseable {
         this.authority = launcher.authority;
         this.running = running;
         this.data = launcher.data;
-        this.folder = launcher.folder;
         this.ready = ready;
         this.channel = newChannel();
     }
@@ -277,11 +275,7 @@ public final class Node implements AutoCloseable {
 
     /// Sends a signal, such as `STOP`, to the process.
     public void signal(String name) {
-        Outcome outcome =
-                Command.of(folder, "kill", "-" + name, Long.toString(process().pid())).run();
-        if (outcome.exit() != 0) {
-            throw new AssertionError("kill: " + outcome);
-        }
+        running.signal(name);
     }
 
     @Override
