@@ -71,6 +71,11 @@ public final class ClusterMap {
         this.needsSeveralNodes = noneHoldsAll(replicas);
     }
 
+    /// {@return whether the cluster is known to consist of one node}
+    boolean hasOneNode() {
+        return nodes.size() == 1 && !replicas.isEmpty();
+    }
+
     private static int[] identity() {
         int[] slots = new int[Slots.COUNT];
         Arrays.setAll(slots, slot -> slot);

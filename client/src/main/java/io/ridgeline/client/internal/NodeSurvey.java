@@ -83,6 +83,8 @@ final class NodeSurvey {
             if (history.saysSick() && witnesses.stream().anyMatch(it -> historyOf(it).isWell())) {
                 shun(node, "it is sick, behind or stopping");
             } else if (history.isOftenLate()
+                    // A single node can have two addresses: the given and the advertised one.
+                    && !nodes.map().hasOneNode()
                     && witnesses.stream().anyMatch(it -> historyOf(it).isPunctual())) {
                 history.doubt();
                 shun(node, "its answers are much later than those of other nodes");
