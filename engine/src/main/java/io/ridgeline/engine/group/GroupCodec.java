@@ -46,20 +46,29 @@ public final class GroupCodec {
             list(report.parked(), out, GroupCodec::parked);
         }
         attempts(report.attempts(), out);
+        // Release 0.3 neither writes nor reads a profile.
+        if (report.activity().profile().hasRemaining()) {
+            if (report.attempts().isEmpty()) {
+                out.varint(0);
+            }
+            out.sized(report.activity().profile().duplicate());
+        }
     }
 
     public static Report report(ByteReader in) {
-        return new Report(
-                new Report.Session(in.string(), in.size(), in.u64(), in.u64(), in.string()),
-                in.u64(),
-                in.size(),
-                in.u64(),
-                in.size(),
-                in.flag(),
-                new Report.Activity(in.size(), in.size(), in.small(), in.size()),
-                list(in, GroupCodec::progress),
-                in.flag() ? list(in, GroupCodec::parked) : null,
-                attempts(in));
+        Report report =
+                new Report(
+                        new Report.Session(in.string(), in.size(), in.u64(), in.u64(), in.string()),
+                        in.u64(),
+                        in.size(),
+                        in.u64(),
+                        in.size(),
+                        in.flag(),
+                        new Report.Activity(in.size(), in.size(), in.small(), in.size()),
+                        list(in, GroupCodec::progress),
+                        in.flag() ? list(in, GroupCodec::parked) : null,
+                        attempts(in));
+        return in.remaining() == 0 ? report : report.withProfile(bytes(in));
     }
 
     private static void progress(Report.Progress progress, ByteWriter out) {

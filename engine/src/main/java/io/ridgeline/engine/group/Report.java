@@ -1,5 +1,6 @@
 package io.ridgeline.engine.group;
 
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +43,26 @@ public record Report(
                 attempts);
     }
 
+    /// {@return the same report with a profile in its activity}
+    public Report withProfile(ByteBuffer profile) {
+        return new Report(
+                session,
+                term,
+                sequence,
+                sentAtNanos,
+                revision,
+                isLeaving,
+                new Activity(
+                        activity.handled,
+                        activity.failures,
+                        activity.eventsInFlight,
+                        activity.busyNanos,
+                        profile),
+                ranges,
+                parked,
+                attempts);
+    }
+
     /// One call of a member.
     ///
     /// @param groupId tells groups of the same name apart
@@ -53,8 +74,15 @@ public record Report(
     /// The work of a member, for operators.
     ///
     /// @param busyNanos the age of its oldest unanswered batch
-    public record Activity(long handled, long failures, int eventsInFlight, long busyNanos) {
+    /// @param profile further facts, which the engine passes on without reading them
+    public record Activity(
+            long handled, long failures, int eventsInFlight, long busyNanos, ByteBuffer profile) {
         public static final Activity NONE = new Activity(0, 0, 0, 0);
+
+        /// An activity without a profile.
+        public Activity(long handled, long failures, int eventsInFlight, long busyNanos) {
+            this(handled, failures, eventsInFlight, busyNanos, ByteBuffer.allocate(0));
+        }
     }
 
     /// The progress in a range.

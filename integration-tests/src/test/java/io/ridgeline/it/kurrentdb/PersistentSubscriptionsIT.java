@@ -14,6 +14,7 @@ import io.kurrent.dbclient.PersistentSubscriptionListener;
 import io.kurrent.dbclient.PersistentSubscriptionToStreamInfo;
 import io.kurrent.dbclient.PersistentSubscriptionToStreamStats;
 import io.kurrent.dbclient.ResolvedEvent;
+import io.kurrent.dbclient.SubscribePersistentSubscriptionOptions;
 import io.kurrent.dbclient.SubscriptionFilter;
 import io.kurrent.dbclient.UpdatePersistentSubscriptionToStreamOptions;
 import io.ridgeline.client.GroupMember;
@@ -292,6 +293,7 @@ class PersistentSubscriptionsIT {
                         UpdatePersistentSubscriptionToStreamOptions.get()
                                 .maxRetryCount(3)
                                 .maxSubscriberCount(1)
+                                .extraStatistics(true)
                                 .liveBufferSize(78))
                 .join();
 
@@ -308,9 +310,21 @@ class PersistentSubscriptionsIT {
                 .containsExactly("mail");
 
         Consumer first = acknowledging();
-        kurrent.subscribeToStream("managed", "mail", first).join();
+        kurrent.subscribeToStream(
+                        "managed",
+                        "mail",
+                        SubscribePersistentSubscriptionOptions.get()
+                                .header("connection-name", "mailer"),
+                        first)
+                .join();
         until(() -> assertThat(client.groups().status("mail--managed").members()).hasSize(1));
-        assertThat(kurrent.listToStream("managed").join().getFirst().getConnections()).hasSize(1);
+        assertThat(kurrent.listToStream("managed").join().getFirst().getConnections())
+                .singleElement()
+                .satisfies(consumer -> {
+                    assertThat(consumer.getConnectionName()).isEqualTo("mailer");
+                    assertThat(consumer.getExtraStatistics())
+                            .containsKeys("Mean", "Quintile 3", "Highest");
+                });
         assertThatThrownBy(
                         () -> kurrent.subscribeToStream("managed", "mail", acknowledging()).join())
                 .hasMessageContaining("Maximum subscriptions reached");

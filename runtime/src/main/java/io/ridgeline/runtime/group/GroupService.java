@@ -165,11 +165,7 @@ public final class GroupService {
             CallMemory memory,
             BiConsumer<CreateGroupRequest, GroupChange> onCreated) {
         return members.consume(
-                client,
-                caller.address(),
-                memory,
-                forMembers,
-                join -> admit(join, caller, onCreated));
+                client, caller, memory, forMembers, join -> admit(join, caller, onCreated));
     }
 
     private CompletableFuture<Members.Admission> admit(

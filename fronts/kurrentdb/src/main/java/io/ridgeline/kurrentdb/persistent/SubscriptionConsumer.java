@@ -241,6 +241,11 @@ public final class SubscriptionConsumer {
 
     private final class GroupListener implements MemberClient {
         @Override
+        public String connectionName() {
+            return call.subscriberName();
+        }
+
+        @Override
         public void onResponse(EncodedMessage message) {
             ConsumeResponse response = message.as(ConsumeResponse.parser());
             inputs.add(() -> SubscriptionConsumer.this.onResponse(response));

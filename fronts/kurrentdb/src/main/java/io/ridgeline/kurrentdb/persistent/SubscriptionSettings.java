@@ -219,12 +219,7 @@ record SubscriptionSettings(SubscriptionInfo info) {
         int inFlight = 0;
         for (GroupMemberStatus member : group.getMembersList()) {
             inFlight += member.getEventsInFlight();
-            described
-                    .addConnectionsBuilder()
-                    .setFrom(member.getName())
-                    .setConnectionName(member.getName())
-                    .setTotalItems(member.getHandledEvents())
-                    .setInFlightMessages(member.getEventsInFlight());
+            described.addConnections(ConsumerInfo.of(member, info.getExtraStatistics()));
         }
         return described
                 .setTotalInFlightMessages(inFlight)

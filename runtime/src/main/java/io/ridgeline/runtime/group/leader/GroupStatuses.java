@@ -1,5 +1,7 @@
 package io.ridgeline.runtime.group.leader;
 
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.ridgeline.api.v1.GroupMemberStatus;
 import io.ridgeline.api.v1.GroupState;
 import io.ridgeline.api.v1.GroupStatus;
 import io.ridgeline.api.v1.RetryPolicy;
@@ -24,6 +26,7 @@ record GroupStatuses(NodeContext context, LagMonitor lags) {
         for (MemberState member : group.members()) {
             List<Assignment.Range> ranges = group.rangesOf(member);
             status.addMembersBuilder()
+                    .mergeFrom(profileOf(member))
                     .setName(member.name())
                     .setNode(member.node() == null ? "" : member.node().name())
                     .setGeneration(
@@ -34,6 +37,15 @@ record GroupStatuses(NodeContext context, LagMonitor lags) {
                     .setHandledEvents(member.activity().handled());
         }
         return status.build();
+    }
+
+    private static GroupMemberStatus profileOf(MemberState member) {
+        try {
+            return GroupMemberStatus.parseFrom(member.activity().profile().duplicate());
+        } catch (InvalidProtocolBufferException _) {
+            // Nothing depends on a profile, so a defect of another node must not stop the leader.
+            return GroupMemberStatus.getDefaultInstance();
+        }
     }
 
     private GroupStatus.Builder describe(Group group) {

@@ -5,6 +5,7 @@ import io.ridgeline.engine.group.Directive;
 import io.ridgeline.engine.group.GroupTimings;
 import io.ridgeline.engine.group.Report;
 import io.ridgeline.engine.group.dispatch.Dispatcher;
+import io.ridgeline.runtime.access.CallAccess;
 import io.ridgeline.runtime.call.ReadFailures;
 import io.ridgeline.runtime.call.UnaryResponses;
 import io.ridgeline.runtime.refusal.Refusal;
@@ -42,7 +43,7 @@ public final class MemberCall {
     private static final long UNREAD_BYTES_MAX = 8 << 20;
 
     private final MemberClient client;
-    private final String address;
+    private final CallAccess caller;
     private final MemberDependencies node;
     private final long sessionId;
     private final Function<ConsumeRequest.Join, CompletableFuture<Members.Admission>> admit;
@@ -72,13 +73,13 @@ public final class MemberCall {
 
     MemberCall(
             MemberClient client,
-            String address,
+            CallAccess caller,
             MemberDependencies node,
             long sessionId,
             Function<ConsumeRequest.Join, CompletableFuture<Members.Admission>> admit) {
         this.admit = admit;
         this.client = client;
-        this.address = address;
+        this.caller = caller;
         this.node = node;
         this.sessionId = sessionId;
 
@@ -132,7 +133,7 @@ public final class MemberCall {
                                         heardAtNanos = System.nanoTime();
                                         String name =
                                                 join.getMember().isEmpty()
-                                                        ? address
+                                                        ? caller.address()
                                                         : join.getMember();
                                         session =
                                                 new MemberSession(
@@ -145,7 +146,10 @@ public final class MemberCall {
                                                                 sessionId,
                                                                 join.getPreviousSession(),
                                                                 name),
-                                                        admission.status());
+                                                        admission.status(),
+                                                        new MemberProfile(
+                                                                caller.userName(),
+                                                                client.connectionName()));
                                     }
                                 }));
     }

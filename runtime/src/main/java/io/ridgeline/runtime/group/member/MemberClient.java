@@ -26,4 +26,9 @@ public interface MemberClient {
 
     /// Allows the client further messages.
     default void request(int messages) {}
+
+    /// {@return the name that the client has given its connection; empty for none}
+    default String connectionName() {
+        return "";
+    }
 }

@@ -39,6 +39,7 @@ final class MemberSession implements Dispatcher.Host {
     private final MemberCall call;
     private final String group;
     private final MemberFeeds feeds;
+    private final MemberProfile profile;
     private final Dispatcher dispatcher;
     private final boolean keepsParked;
     private long takenBytes;
@@ -50,7 +51,9 @@ final class MemberSession implements Dispatcher.Host {
             MemberCall call,
             ConsumeRequest.Join join,
             Report.Session session,
-            GroupStatus status) {
+            GroupStatus status,
+            MemberProfile profile) {
+        this.profile = profile;
         this.node = node;
         this.call = call;
         group = session.group();
@@ -107,6 +110,7 @@ final class MemberSession implements Dispatcher.Host {
             case ACK -> {
                 ConsumeRequest.Ack ack = message.getAck();
                 requireAtMost("ack.batch_events", ack.getBatchEvents(), BATCH_EVENTS_MAX);
+                profile.onAnswered(ack.getBatch(), nowNanos);
                 dispatcher.onAnswer(
                         ack.getBatch(),
                         ack.getGeneration(),
@@ -185,7 +189,7 @@ final class MemberSession implements Dispatcher.Host {
         if (keepsParked && report.parked() != null) {
             countParked(report.parked());
         }
-        node.leader().send(report);
+        node.leader().send(report.withProfile(profile.encode()));
     }
 
     private void send(ConsumeResponse.Builder response) {
@@ -201,6 +205,7 @@ final class MemberSession implements Dispatcher.Host {
         out.unsigned(ConsumeResponse.Batch.ATTEMPT_FIELD_NUMBER, batch.attempt());
         out.zigzag(ConsumeResponse.Batch.REPLAY_UNTIL_ORDINAL_FIELD_NUMBER, batch.replayUntil());
         out.wrap(ConsumeResponse.BATCH_FIELD_NUMBER);
+        profile.onSent(batch.id(), System.nanoTime());
         call.send(out.toMessage());
     }
 

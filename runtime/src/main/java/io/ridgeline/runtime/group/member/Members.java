@@ -4,6 +4,7 @@ import io.ridgeline.api.v1.ConsumeRequest;
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.v1.GroupStatus;
 import io.ridgeline.engine.group.Directive;
+import io.ridgeline.runtime.access.CallAccess;
 import io.ridgeline.runtime.call.CallMemory;
 import io.ridgeline.runtime.group.feed.GroupSelection;
 import io.ridgeline.runtime.refusal.Refusal;
@@ -28,11 +29,11 @@ public final class Members {
 
     /// {@return the call of a new member}
     ///
-    /// @param address that of the client, which is the member's default name
+    /// @param caller its address is the member's default name
     /// @param admit finds or creates the group, and checks the caller's access
     public MemberCall consume(
             MemberClient client,
-            String address,
+            CallAccess caller,
             CallMemory memory,
             MemberDependencies node,
             Function<ConsumeRequest.Join, CompletableFuture<Admission>> admit) {
@@ -40,7 +41,7 @@ public final class Members {
         MemberCall member =
                 new MemberCall(
                         client,
-                        address,
+                        caller,
                         node,
                         session,
                         join ->
