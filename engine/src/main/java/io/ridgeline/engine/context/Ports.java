@@ -7,6 +7,7 @@ import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.transport.Lane;
 import java.nio.ByteBuffer;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The outputs of a shard. They are called on the shard's thread, and must not block, throw or call
@@ -37,6 +38,10 @@ public interface Ports {
     /// owner calls `Shard.onCeilingSaved`. After a failure, or if a save of a lower time was under
     /// way, the shard asks again.
     void saveCeiling(long time);
+
+    /// Runs lookups on other threads, in any order, and then calls `Shard.onLookedUp`. The owner
+    /// may omit any of them. If it does not answer, the input that needs them is only delayed.
+    default void lookUp(List<Runnable> lookups, long ticket) {}
 
     /// Reports an event to logs, metrics and tests.
     void record(EngineEvent event);

@@ -4,6 +4,7 @@ import io.ridgeline.engine.context.EngineEvent;
 import io.ridgeline.engine.context.FailureDetector;
 import io.ridgeline.engine.coordinator.FailbackDelay;
 import io.ridgeline.engine.coordinator.QuorumContact;
+import io.ridgeline.engine.log.ColdLookups;
 import io.ridgeline.engine.log.Promises;
 import io.ridgeline.engine.log.ReplicaLog;
 import io.ridgeline.engine.log.ReplicaSet;
@@ -481,6 +482,21 @@ public final class PartitionReplica {
                 }
             }
         }
+    }
+
+    /// {@return the lookups for a request that may have to read from the disk}
+    public List<Runnable> coldLookups(ExecuteTransaction request) {
+        return isCoordinating() ? ColdLookups.of(log, request) : List.of();
+    }
+
+    /// {@return the lookups for received entries that may have to read from the disk}
+    public List<Runnable> coldLookups(List<Entry> entries) {
+        return isStopped() || entries.isEmpty() ? List.of() : ColdLookups.of(log, entries);
+    }
+
+    /// {@return whether this is a coordinator that is handing its partition over}
+    public boolean isTransferring() {
+        return role() instanceof Coordinator coordinator && coordinator.transfer().isActive();
     }
 
     /// Answers up to which position a read may be served.

@@ -13,10 +13,12 @@ import io.ridgeline.engine.lineage.Lineage;
 import io.ridgeline.engine.log.ReplicaLog;
 import io.ridgeline.engine.message.FrameHeader;
 import io.ridgeline.engine.message.FrameReader;
+import io.ridgeline.engine.message.FromCoordinator.ReplicateWrite;
 import io.ridgeline.engine.message.Message;
 import io.ridgeline.engine.message.NodeMessage;
 import io.ridgeline.engine.message.NodeMessage.DigestEntry;
 import io.ridgeline.engine.message.PartitionMessage;
+import io.ridgeline.engine.message.Sync.PartitionSyncResponse;
 import io.ridgeline.engine.message.Takeover.PollAnswer;
 import io.ridgeline.engine.peer.PeerListener;
 import io.ridgeline.engine.peer.PeerSet;
@@ -38,14 +40,17 @@ import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.codec.MalformedDataException;
 import io.ridgeline.spi.storage.Condition;
+import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.LogBucket;
 import io.ridgeline.spi.storage.LogReader;
 import io.ridgeline.spi.storage.StorageException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -86,6 +91,7 @@ public final class Shard {
     private final NodeClock clock;
     private final Ceiling ceiling;
     private final ClosedTimeExchange closedTimes;
+    private final ColdInputs coldInputs;
 
     private long syncStartedAt = -1;
     private boolean hasJustSynced;
@@ -111,12 +117,20 @@ public final class Shard {
         this.settings = settings;
         this.bucket = bucket;
         this.ports = ports;
+
         Limits limits = settings.limits();
         this.budgets =
                 new SharedBudgets(
                         new CopyThrottle(limits.copyBytesPerSecondMax()),
                         new ByteBudget(limits.memory().recent()),
                         new ByteBudget(limits.memory().buffered()));
+        // Held entries must be acknowledged before their coordinator sends them again.
+        this.coldInputs =
+                new ColdInputs(
+                        ports,
+                        scheduler::now,
+                        settings.timings().resendNanos() / 2,
+                        budgets.bufferedBytes());
         this.replicas = new ReplicaTable(settings.replicas());
         this.peers =
                 new PeerSet(
@@ -225,18 +239,7 @@ public final class Shard {
 
     private void dispatch(Incarnation sender, Message message, long waitedNanos) {
         switch (message) {
-            case PartitionMessage between -> {
-                if (between instanceof PollAnswer answer) {
-                    resharding.onPollAnswer(sender.node(), answer);
-                }
-                PartitionId partition = between.header().partition();
-                HostedReplica hosted = replicas.get(partition);
-                if (hosted == null) {
-                    recordRefused(sender.node(), "message", "no partition " + partition);
-                } else {
-                    hosted.call(replica -> replica.onMessage(sender, between));
-                }
-            }
+            case PartitionMessage between -> onPartitionMessage(sender, between);
             case NodeMessage.Heartbeat heartbeat -> peers.onHeartbeat(sender, heartbeat);
             case NodeMessage.ExecuteForward forward -> forwarding.onForward(sender, forward);
             case NodeMessage.ExecuteAnswer answer -> forwarding.onAnswer(sender, answer);
@@ -247,6 +250,62 @@ public final class Shard {
             case NodeMessage.CloseAnswer answer -> closedTimes.onAnswer(answer);
             case NodeMessage.OutdatedIncarnation(long newest) -> lifecycle.onOutdated(newest);
         }
+    }
+
+    private void onPartitionMessage(Incarnation sender, PartitionMessage message) {
+        if (!mayHoldBack()) {
+            deliver(sender, message);
+            return;
+        }
+        PartitionId partition = message.header().partition();
+        List<Entry> entries = entriesOf(message);
+        Runnable delivery =
+                () -> {
+                    // The sender may have restarted meanwhile (H8).
+                    if (sender.equals(peers.incarnationOf(sender.node()))) {
+                        deliver(sender, message);
+                    }
+                };
+        coldInputs.run(
+                new ColdInputs.Input(
+                        partition,
+                        entries.stream().mapToInt(Entry::lengthBytes).sum(),
+                        false,
+                        delivery),
+                coldLookups(partition, replica -> replica.coldLookups(entries)));
+    }
+
+    private static List<Entry> entriesOf(PartitionMessage message) {
+        if (message instanceof ReplicateWrite write) {
+            return write.entries();
+        }
+        return message instanceof PartitionSyncResponse page ? page.entries() : List.of();
+    }
+
+    private void deliver(Incarnation sender, PartitionMessage message) {
+        if (message instanceof PollAnswer answer) {
+            resharding.onPollAnswer(sender.node(), answer);
+        }
+        PartitionId partition = message.header().partition();
+        HostedReplica hosted = replicas.get(partition);
+        if (hosted == null) {
+            recordRefused(sender.node(), "message", "no partition " + partition);
+        } else {
+            hosted.call(replica -> replica.onMessage(sender, message));
+        }
+    }
+
+    private boolean mayHoldBack() {
+        return bucket.isCold() || !coldInputs.isEmpty();
+    }
+
+    private List<Runnable> coldLookups(
+            PartitionId partition, Function<PartitionReplica, List<Runnable>> listing) {
+        List<Runnable> lookups = new ArrayList<>();
+        if (bucket.isCold()) {
+            replicas.call(partition, replica -> lookups.addAll(listing.apply(replica)));
+        }
+        return lookups;
     }
 
     private void recordRefused(NodeId from, String message, String reason) {
@@ -329,6 +388,37 @@ public final class Shard {
     /// Appends events, or forwards the request to the coordinator.
     public void onExecute(ExecuteTransaction request, long nowNanos) {
         scheduler.setNow(nowNanos);
+        if (mayHoldBack()) {
+            // By key, since a split may give later requests another partition.
+            coldInputs.run(
+                    new ColdInputs.Input(
+                            request.transaction().partitionKey(),
+                            request.transaction().lengthBytes(),
+                            request.hops() == 0,
+                            () -> execute(request)),
+                    coldLookups(request.partition(), replica -> replica.coldLookups(request)));
+        } else {
+            execute(request);
+        }
+    }
+
+    /// The lookups of [Ports#lookUp] have ended.
+    public void onLookedUp(long ticket, long nowNanos) {
+        scheduler.setNow(nowNanos);
+        coldInputs.release(ticket);
+    }
+
+    /// {@return the number of appends that have arrived at this node, and wait for lookups}
+    public int heldAppends() {
+        return coldInputs.appends();
+    }
+
+    /// {@return the size of all inputs that wait for lookups}
+    public int heldBytes() {
+        return coldInputs.bytes();
+    }
+
+    private void execute(ExecuteTransaction request) {
         if (resharding.lineage().contains(request.partition())) {
             childRouter.execute(request);
         } else {
@@ -430,6 +520,7 @@ public final class Shard {
     public void onTimer(long nowNanos) {
         scheduler.setNow(nowNanos);
         needsSync = false;
+        coldInputs.onTimer();
         peers.onTimer();
         forwarding.onTimer();
         scheduler.runTimers();
@@ -442,12 +533,19 @@ public final class Shard {
         }
         return Math.min(
                 Math.min(peers.nextHeartbeatNanos(), scheduler.nextTimerNanos()),
-                Math.min(forwarding.earliestDeadline(), childRouter.dueNanos()));
+                Math.min(
+                        forwarding.earliestDeadline(),
+                        Math.min(childRouter.dueNanos(), coldInputs.dueNanos())));
     }
 
     /// Sends the messages that were gathered.
     public void endTurn(long nowNanos) {
         scheduler.setNow(nowNanos);
+        // Later appends of their keys would reach the next coordinator first.
+        if (!coldInputs.isEmpty()
+                && replicas.opened().stream().anyMatch(PartitionReplica::isTransferring)) {
+            coldInputs.releaseAll();
+        }
         lifecycle.endTurn();
         resharding.endTurn();
         childRouter.endTurn();
@@ -489,6 +587,7 @@ public final class Shard {
     /// with turns until [#isDrained], or until the grace period is over.
     public void stop(long nowNanos) {
         scheduler.setNow(nowNanos);
+        coldInputs.releaseAll();
         lifecycle.stop();
     }
 
@@ -496,6 +595,7 @@ public final class Shard {
     public boolean isDrained() {
         return forwarding.isEmpty()
                 && childRouter.isEmpty()
+                && coldInputs.isEmpty()
                 && replicas.opened().stream().allMatch(PartitionReplica::isDrained);
     }
 

@@ -126,6 +126,15 @@ final class AppendBatch implements ShardInput {
         requests.forEach(shard::prefetch);
     }
 
+    /// The wait for lookups counts as time in the queue.
+    @Override
+    public void onResumed() {
+        if (answered == 0) {
+            dequeuedNanos = System.nanoTime();
+            orderedIn = loop.turnTimes();
+        }
+    }
+
     @Override
     public int bytes() {
         return bytes;

@@ -48,6 +48,7 @@ public final class NodeMetrics implements ShardLoopListener {
     private final LatencyHistogram appendLatency;
     private final Map<WritePhase, LatencyHistogram> phases = new EnumMap<>(WritePhase.class);
     private final Counter answered;
+    private final Counter coldLookups;
     private final RecentRate appendRate = new RecentRate(LatencyHistogram.RECENT_INTERVALS);
     private final DistributionSummary turnAppends;
     private final DistributionSummary turnBytes;
@@ -85,6 +86,10 @@ public final class NodeMetrics implements ShardLoopListener {
         answered =
                 Counter.builder("ridgeline.appends")
                         .description("Appends of this node's clients that the engine has answered")
+                        .register(registry);
+        coldLookups =
+                Counter.builder("ridgeline.cold.lookups")
+                        .description("Lookups for appends that may have had to wait for the disk")
                         .register(registry);
         turnAppends =
                 DistributionSummary.builder("ridgeline.turn.appends")
@@ -252,6 +257,11 @@ public final class NodeMetrics implements ShardLoopListener {
             times.forEach((phase, startedAt, endedAt) ->
                     Objects.requireNonNull(phases.get(phase)).record(endedAt - startedAt));
         }
+    }
+
+    @Override
+    public void onColdLookups(int lookups) {
+        coldLookups.increment(lookups);
     }
 
     @Override

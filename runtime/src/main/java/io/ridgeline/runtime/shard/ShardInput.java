@@ -11,6 +11,9 @@ public interface ShardInput {
     /// Announces what the input will look up in the log, see [Shard#prefetch].
     default void prefetch(Shard shard) {}
 
+    /// Notes that appends of the input have waited for lookups, and run in the current turn.
+    default void onResumed() {}
+
     /// {@return the approximate size, which limits the number of inputs in a turn}
     default int bytes() {
         return 0;

@@ -64,6 +64,7 @@ public final class ShardLoop implements Ports {
     private final ShardLoopListener listener;
     private final MemoryShare replicationMemory;
     private final NodeTime time;
+    private final LookupThreads lookupThreads;
 
     /// One instance, so that repeated requests leave one listener.
     private final LongConsumer ceilingListener = this::onCeilingSaved;
@@ -104,6 +105,13 @@ public final class ShardLoop implements Ports {
     /// The highest version that a log of the bucket has had.
     private int logVersion;
 
+    /// The input that the shard is handling.
+    private @Nullable ShardInput applied;
+
+    // The appends and bytes that waited for lookups at the end of the last turn.
+    private int heldAppends;
+    private int heldBytes;
+
     private @Nullable Throwable inlineFailure;
     private volatile @Nullable Throwable failure;
 
@@ -120,6 +128,7 @@ public final class ShardLoop implements Ports {
             NodeTime time,
             Function<Ports, Shard> makeShard) {
         this.time = time;
+        this.lookupThreads = new LookupThreads(bucketNumber);
         this.bucketNumber = bucketNumber;
         this.bucket = bucket;
         this.transport = transport;
@@ -237,7 +246,7 @@ public final class ShardLoop implements Ports {
             ShardInput input = first;
             while (input != null) {
                 long startedAt = System.nanoTime();
-                input.apply(shard, startedAt);
+                apply(input, startedAt);
                 finishTurn(startedAt, input.appends(), input.bytes());
                 turns++;
                 // Inputs that arrived during the sync, mostly the acknowledgement of a peer.
@@ -409,7 +418,7 @@ public final class ShardLoop implements Ports {
             inputs++;
             bytes += input.bytes();
             appends += input.appends();
-            input.apply(shard, startedAt);
+            apply(input, startedAt);
             if (isGathering && (stopping || bucket.isDirty())) {
                 isGathering = false;
                 groupCommit.cancel();
@@ -431,6 +440,12 @@ public final class ShardLoop implements Ports {
                 && (!mailbox.hasSetAside() || groupCommit.isGathering(System.nanoTime()))) {
             sleep();
         }
+    }
+
+    private void apply(ShardInput input, long nowNanos) {
+        applied = input;
+        input.apply(shard, nowNanos);
+        applied = null;
     }
 
     private void checkHealth(long now) {
@@ -458,10 +473,15 @@ public final class ShardLoop implements Ports {
         return inputs;
     }
 
-    private void finishTurn(long now, int appends, int bytes) {
+    private void finishTurn(long now, int arrivedAppends, int arrivedBytes) {
         turnTimes.startedAt = now;
         turnTimes.orderedAt = System.nanoTime();
         shard.endTurn(now);
+        // An input that waits for lookups counts in the turn in which it runs.
+        int appends = Math.max(0, arrivedAppends + heldAppends - shard.heldAppends());
+        int bytes = Math.max(0, arrivedBytes + heldBytes - shard.heldBytes());
+        heldAppends = shard.heldAppends();
+        heldBytes = shard.heldBytes();
         transport.flush();
         turnTimes.sentAt = System.nanoTime();
         turnTimes.syncedAt = turnTimes.sentAt;
@@ -630,6 +650,21 @@ public final class ShardLoop implements Ports {
 
     private void onCeilingSaved(long saved) {
         submit((running, now) -> running.onCeilingSaved(saved, now));
+    }
+
+    @Override
+    public void lookUp(List<Runnable> lookups, long ticket) {
+        listener.onColdLookups(lookups.size());
+        // A peer's frame must not stay in memory for as long as the disk takes.
+        ShardInput held = applied != null && applied.appends() > 0 ? applied : null;
+        ShardInput resumption =
+                (running, now) -> {
+                    if (held != null) {
+                        held.onResumed();
+                    }
+                    running.onLookedUp(ticket, now);
+                };
+        lookupThreads.run(lookups, () -> submit(resumption));
     }
 
     @Override

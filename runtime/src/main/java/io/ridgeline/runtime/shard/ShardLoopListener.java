@@ -25,6 +25,9 @@ public interface ShardLoopListener {
     /// Called after each successful sync, with its duration.
     void onSynced(ShardLoop loop, long nanos);
 
+    /// An input waits for this number of lookups on other threads.
+    default void onColdLookups(int lookups) {}
+
     /// Called when an internal error ended a loop.
     void onLoopFailed(ShardLoop loop, Throwable failure);
 }

@@ -118,8 +118,8 @@ public final class Store {
                 submitted);
     }
 
-    /// Appends a transaction. Appends to one partition keep the order of these calls, although none
-    /// waits for the result of another.
+    /// Appends a transaction. Appends with one partition key keep the order of these calls,
+    /// although none waits for the result of another.
     public CompletableFuture<AppendResponse> append(AppendRequest request) {
         return append(request.toByteArray())
                 .thenApply(response -> response.as(AppendResponse.parser()));

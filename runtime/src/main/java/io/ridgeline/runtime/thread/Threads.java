@@ -38,6 +38,21 @@ public final class Threads {
                 named(name).daemon().factory());
     }
 
+    /// {@return an executor that runs several tasks at once, and has threads only while there is
+    /// work}
+    public static Executor workers(String name, int threads, int queuedMax) {
+        ThreadPoolExecutor pool =
+                new ThreadPoolExecutor(
+                        threads,
+                        threads,
+                        1,
+                        TimeUnit.MINUTES,
+                        new LinkedBlockingQueue<>(queuedMax),
+                        named(name).daemon().factory());
+        pool.allowCoreThreadTimeOut(true);
+        return pool;
+    }
+
     /// {@return a pool for the tasks of one call, which closes it}
     public static ExecutorService pool(String name, int threads) {
         return Executors.newFixedThreadPool(threads, named(name).daemon().factory());

@@ -4,8 +4,10 @@ import io.ridgeline.simulation.checker.DurableState;
 import io.ridgeline.simulation.disk.SimBucket;
 import io.ridgeline.simulation.disk.SimDisk;
 import io.ridgeline.spi.PartitionId;
+import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.storage.LogBucket;
 import io.ridgeline.spi.storage.LogReader;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The model of a storage plugin, which keeps entries instead of bytes.
@@ -93,6 +95,11 @@ final class ModelStorage implements NodeStorage {
     @Override
     public boolean isSyncFailurePending() {
         return disk.isSyncFailurePending();
+    }
+
+    @Override
+    public void setColdStreams(Predicate<StreamKey> streams) {
+        disk.setColdStreams(streams);
     }
 
     @Override

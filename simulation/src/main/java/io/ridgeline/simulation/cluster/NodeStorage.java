@@ -3,8 +3,10 @@ package io.ridgeline.simulation.cluster;
 import io.ridgeline.simulation.checker.DurableState;
 import io.ridgeline.simulation.checker.PrefixHashes;
 import io.ridgeline.spi.PartitionId;
+import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.storage.LogBucket;
 import io.ridgeline.spi.storage.LogReader;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The disk of a node, and the log bucket that the running process has opened on it. It is either a
@@ -56,6 +58,9 @@ public interface NodeStorage extends PrefixHashes {
 
     /// Sets whether the disk has no space left for client writes.
     void setFull(boolean full);
+
+    /// Makes the lookups of some streams count as reads from the disk. Only the model does that.
+    default void setColdStreams(Predicate<StreamKey> streams) {}
 
     /// Flips bits in an entry.
     ///

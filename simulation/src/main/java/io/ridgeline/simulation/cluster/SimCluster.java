@@ -119,6 +119,9 @@ public final class SimCluster {
                             plan.syncNanos()));
         }
         installReleases(random.split("releases", 0));
+        if (plan.hasColdDisks()) {
+            makeDisksCold(random.split("cold", 0));
+        }
         this.connections = new Connections(queue, network, nodes, random.split("links", 0));
         this.dataLoss = new DataLossTracker(this);
         this.transactions = new SimTransactions(this);
@@ -132,6 +135,14 @@ public final class SimCluster {
     private void installReleases(SeededRandom releases) {
         if (releases.chance(0.3)) {
             nodes.forEach(node -> node.install(releases.chance(0.5)));
+        }
+    }
+
+    /// Some lookups take longer than a shard holds their input.
+    private void makeDisksCold(SeededRandom cold) {
+        double share = cold.nextDouble();
+        for (SimNode node : nodes) {
+            node.makeCold(_ -> cold.chance(share), () -> cold.logUniform(100_000, 400_000_000));
         }
     }
 
@@ -559,6 +570,14 @@ public final class SimCluster {
                 coverage.count("closedTimes");
                 checker.onClosed(closed);
                 node.onClosed(closed);
+            }
+        }
+
+        @Override
+        public void lookUp(List<Runnable> lookups, long ticket) {
+            if (node.generation() == generation) {
+                coverage.count("coldInputs");
+                node.lookUp(lookups, ticket);
             }
         }
 

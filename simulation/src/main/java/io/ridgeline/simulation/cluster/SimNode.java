@@ -14,17 +14,21 @@ import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.ProtocolVersions;
 import io.ridgeline.spi.event.Ordinals;
+import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.storage.LogReader;
 import io.ridgeline.spi.storage.StorageException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// A node: a disk, and at most one running process. The process owns a shard and drives it as the
@@ -73,6 +77,7 @@ public final class SimNode {
     private long pausedSince = -1;
     private long slowSyncNanos;
     private long stalledUntil;
+    private LongSupplier lookupNanos = () -> 0;
 
     private boolean storageFailed;
     private boolean maintenanceDue;
@@ -301,6 +306,27 @@ public final class SimNode {
             inbox.add(input);
             wake();
         }
+    }
+
+    /// Lets the lookups of some streams wait for the disk.
+    ///
+    /// @param nanos the duration of the lookups for one input
+    public void makeCold(Predicate<StreamKey> streams, LongSupplier nanos) {
+        storage.setColdStreams(streams);
+        lookupNanos = nanos;
+    }
+
+    /// Runs lookups after a delay, unless the process ends before, and tells the shard.
+    void lookUp(List<Runnable> lookups, long ticket) {
+        int asking = generation;
+        queue.after(
+                lookupNanos.getAsLong(),
+                () -> {
+                    if (generation == asking) {
+                        lookups.forEach(Runnable::run);
+                        submit((running, now) -> running.onLookedUp(ticket, now));
+                    }
+                });
     }
 
     /// {@return whether the process is paused}

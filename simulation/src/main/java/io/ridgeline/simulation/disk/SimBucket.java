@@ -2,6 +2,7 @@ package io.ridgeline.simulation.disk;
 
 import io.ridgeline.simulation.checker.PrefixHashes;
 import io.ridgeline.spi.PartitionId;
+import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.storage.HardState;
 import io.ridgeline.spi.storage.LogBucket;
 import io.ridgeline.spi.storage.LogPosition;
@@ -141,6 +142,15 @@ public final class SimBucket implements LogBucket, PrefixHashes {
     /// Every second one learns of them only when a read or a write fails, as the plugins may.
     boolean isAttentive() {
         return node() % 2 != 0;
+    }
+
+    @Override
+    public boolean isCold() {
+        return disk.isCold();
+    }
+
+    boolean isCold(StreamKey stream) {
+        return disk.isCold(stream);
     }
 
     void requireSpace() {

@@ -5,6 +5,7 @@ import io.ridgeline.simulation.checker.DurableState;
 import io.ridgeline.simulation.time.SeededRandom;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
+import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.EntryKind;
 import io.ridgeline.spi.storage.HardState;
@@ -18,6 +19,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The disk of a node: durable contents, and a page cache with the writes since the last sync, in
@@ -42,6 +44,9 @@ public final class SimDisk implements DurableState {
     private boolean reportsSyncedPosition;
     private int tornWrites;
 
+    /// Tells which streams are not cached; null while everything is.
+    private @Nullable Predicate<StreamKey> coldStreams;
+
     /// @param broken the rules that this disk breaks
     public SimDisk(
             int node,
@@ -60,6 +65,19 @@ public final class SimDisk implements DurableState {
     /// to compare epochs (C7).
     public void reportSyncedPosition() {
         reportsSyncedPosition = true;
+    }
+
+    /// Makes the lookups of some streams count as reads from the disk.
+    public void setColdStreams(Predicate<StreamKey> streams) {
+        coldStreams = streams;
+    }
+
+    boolean isCold() {
+        return coldStreams != null;
+    }
+
+    boolean isCold(StreamKey stream) {
+        return coldStreams != null && coldStreams.test(stream);
     }
 
     boolean reportsSyncedPosition() {

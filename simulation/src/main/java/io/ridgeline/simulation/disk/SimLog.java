@@ -344,6 +344,16 @@ final class SimLog implements PartitionLog {
     }
 
     @Override
+    public boolean mayReadLastVersion(StreamKey stream) {
+        return bucket.isCold(stream);
+    }
+
+    @Override
+    public boolean mayReadToFind(String partitionKey, UUID id) {
+        return index.find(partitionKey, id) != null;
+    }
+
+    @Override
     public long lastVersion(StreamKey stream) {
         return index.lastVersion(stream);
     }

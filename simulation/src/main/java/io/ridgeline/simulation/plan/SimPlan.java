@@ -54,6 +54,9 @@ public record SimPlan(
     /// The seed from which on every second run has monitors of the hosts' health.
     public static final long HEALTH_SEEDS_FROM = 3_000_000;
 
+    /// The seed from which on lookups wait for the disk.
+    public static final long COLD_SEEDS_FROM = 4_000_000;
+
     public SimPlan {
         replicas = List.copyOf(replicas);
         faults = List.copyOf(faults);
@@ -105,6 +108,11 @@ public record SimPlan(
     /// {@return whether sick nodes hand their partitions over}
     public boolean hasHostMonitors() {
         return seed >= HEALTH_SEEDS_FROM && seed % 2 == 0;
+    }
+
+    /// {@return whether shards hold inputs back for their lookups}
+    public boolean hasColdDisks() {
+        return seed >= COLD_SEEDS_FROM;
     }
 
     /// {@return whether readers ask for the cluster order, while the wall clocks are wrong}

@@ -23,6 +23,7 @@ public final class Scenarios {
         all.addAll(GroupScenarios.all());
         all.addAll(RetentionScenarios.all());
         all.addAll(HealthScenarios.all());
+        all.addAll(ColdScenarios.all());
         all.addAll(RegressionScenarios.all());
         return all;
     }

@@ -56,6 +56,15 @@ public interface LogBucket extends AutoCloseable {
         return false;
     }
 
+    /// {@return whether lookups have lately had to wait for the disk} It must be cheap.
+    ///
+    /// The server then makes the lookups for an append on other threads first, with the
+    /// [PartitionLog#reader]. The storage must cache the pages that these read, so that the owner
+    /// of the bucket need not wait when it repeats them.
+    default boolean isCold() {
+        return false;
+    }
+
     /// {@return whether there are changes that are not synced yet}
     boolean isDirty();
 

@@ -112,6 +112,24 @@ public interface PartitionLog {
     /// Announces a [LogReader#search] up to the end of the log, for the condition of an append.
     default void prefetch(Search search) {}
 
+    /// {@return false if [#lastVersion] will not read from the disk for a stream} Asked only while
+    /// the bucket [is cold][LogBucket#isCold]. A wrong answer only costs time.
+    default boolean mayReadLastVersion(StreamKey stream) {
+        return true;
+    }
+
+    /// {@return false if [#find] will not read from the disk for an event} Asked like
+    /// [#mayReadLastVersion].
+    default boolean mayReadToFind(String partitionKey, UUID id) {
+        return true;
+    }
+
+    /// {@return false if a [LogReader#search] up to the end of the log will not read from the disk}
+    /// Asked like [#mayReadLastVersion].
+    default boolean mayReadToSearch(Search search) {
+        return true;
+    }
+
     /// {@return the version of a stream's last event, unconfirmed events included; −1 if the stream
     /// has no events}
     long lastVersion(StreamKey stream);

@@ -9,6 +9,7 @@ import io.ridgeline.spi.storage.LogBucket;
 import io.ridgeline.spi.storage.PartitionLog;
 import io.ridgeline.spi.storage.StorageException;
 import io.ridgeline.storage.file.disk.Disk;
+import io.ridgeline.storage.file.disk.PageLoader;
 import io.ridgeline.storage.file.index.BucketIndex;
 import io.ridgeline.storage.file.index.IndexCompactor;
 import io.ridgeline.storage.file.index.SpareTables;
@@ -380,6 +381,12 @@ final class Bucket implements LogBucket {
 
     Records.Format newFormat() {
         return new Records.Format(storageIds.get(), nextLogId++);
+    }
+
+    @Override
+    public boolean isCold() {
+        // A simulated disk must not depend on the page cache of the process.
+        return folder.disk().hasThreads() && PageLoader.isCold();
     }
 
     @Override

@@ -53,7 +53,7 @@ final class FileLogReader implements LogReader {
         this.index = index;
         this.entries = entries;
         this.damage = damage;
-        this.streams = new StreamReader(index, this::read);
+        this.streams = new StreamReader(index, this::read, bucket::isCold);
     }
 
     /// Runs a query. If it finds that the index is damaged, the next start rebuilds the index.
@@ -90,7 +90,7 @@ final class FileLogReader implements LogReader {
                 location == Location.MISSING ? "location unknown" : Location.toString(location);
         return new StorageException(
                 StorageException.Kind.DAMAGED,
-                "entry %d of partition %s is damaged (%s); it can be repaired from another replica"
+                "entry %d of partition %s is damaged (%s); if the partition has another replica, it is repaired from there"
                         .formatted(entryIndex, partition, where));
     }
 

@@ -12,6 +12,7 @@ import io.ridgeline.spi.storage.LogPosition;
 import io.ridgeline.spi.storage.LogReader;
 import io.ridgeline.spi.storage.LogState;
 import io.ridgeline.spi.storage.PartitionLog;
+import io.ridgeline.spi.storage.Search;
 import io.ridgeline.spi.storage.StorageException;
 import io.ridgeline.spi.storage.support.GuardedLogReader;
 import io.ridgeline.spi.storage.support.KnownDamage;
@@ -323,6 +324,22 @@ final class Log implements PartitionLog {
         long version = reader.lastVersion(stream);
         index.cacheVersion(stream, version);
         return version;
+    }
+
+    @Override
+    public boolean mayReadLastVersion(StreamKey stream) {
+        return index.cachedVersion(stream) == PartitionIndex.NOT_CACHED
+                && index.searches().mayBeInRuns(stream);
+    }
+
+    @Override
+    public boolean mayReadToFind(String partitionKey, UUID id) {
+        return index.searches().mayBeInRuns(partitionKey, id);
+    }
+
+    @Override
+    public boolean mayReadToSearch(Search search) {
+        return !index.isInMemoryFrom(search.afterSequence() + 1);
     }
 
     @Override

@@ -34,9 +34,12 @@ final class SegmentFileCache implements AutoCloseable {
 
     /// A result with this many entries, at this mean distance or less, is a part of a scan. The
     /// entries between them belong to other partitions, whose readers will need them, too.
-    private static final int SCAN_ENTRIES_MIN = 32;
+    static final int SCAN_ENTRIES_MIN = 32;
 
     private static final int SCAN_DISTANCE_BYTES_MAX = 64 << 10;
+
+    /// A longer read takes noticeable time even from the page cache.
+    private static final int LOOKUP_BYTES_MAX = 8 << 10;
 
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
@@ -141,7 +144,7 @@ final class SegmentFileCache implements AutoCloseable {
             MemorySegment source = mapped;
             // An erasure adds blocks to a packed file.
             if (source == null || (packed != null && offset + to.remaining() > source.byteSize())) {
-                return file.read(to, offset);
+                return Mapping.NATIVE && !isScan ? readTimed(to, offset) : file.read(to, offset);
             }
             int count = Math.clamp(source.byteSize() - offset, 0, to.remaining());
             if (count == 0) {
@@ -154,6 +157,16 @@ final class SegmentFileCache implements AutoCloseable {
                 return MemorySegment.ofBuffer(to).copyFrom(source.asSlice(offset, count));
             });
             to.position(to.position() + count);
+            return count;
+        }
+
+        /// Without a mapping, only the time tells whether the pages were in memory.
+        private int readTimed(ByteBuffer to, long offset) throws IOException {
+            long startedAt = System.nanoTime();
+            int count = file.read(to, offset);
+            if (count <= LOOKUP_BYTES_MAX) {
+                PageLoader.onUnmappedRead(System.nanoTime() - startedAt);
+            }
             return count;
         }
 
@@ -290,11 +303,12 @@ final class SegmentFileCache implements AutoCloseable {
 
     /// {@return whether the kernel should read ahead for a result}
     static boolean isScan(EntryLocations locations) {
-        if (locations.count() < SCAN_ENTRIES_MIN) {
-            return false;
-        }
-        long first = locations.location(0);
-        long last = locations.location(SCAN_ENTRIES_MIN - 1);
+        return locations.count() >= SCAN_ENTRIES_MIN
+                && isScan(locations.location(0), locations.location(SCAN_ENTRIES_MIN - 1));
+    }
+
+    /// {@return the same for the locations of the first and last of [#SCAN_ENTRIES_MIN] entries}
+    static boolean isScan(long first, long last) {
         return Location.segment(first) == Location.segment(last)
                 && Math.abs(Location.offset(last) - Location.offset(first))
                         <= SCAN_ENTRIES_MIN * SCAN_DISTANCE_BYTES_MAX;

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Searches the index of one log by content: for event ids, streams, queries, filters and the names
@@ -56,13 +57,50 @@ public final class LogSearches {
     ///
     /// @param partitionKey the partition key of the event; null for any
     public Postings findEvent(@Nullable String partitionKey, UUID id) {
-        long key =
-                Hashes.id(
-                        salt,
-                        partitionKey == null ? 0 : hashes.text(partitionKey),
-                        id.getMostSignificantBits(),
-                        id.getLeastSignificantBits());
-        return bucket.findId(key, id.getMostSignificantBits(), logId, partitionKey == null);
+        return bucket.findId(
+                keyOf(partitionKey, id), id.getMostSignificantBits(), logId, partitionKey == null);
+    }
+
+    private long keyOf(@Nullable String partitionKey, UUID id) {
+        return Hashes.id(
+                salt,
+                partitionKey == null ? 0 : hashes.text(partitionKey),
+                id.getMostSignificantBits(),
+                id.getLeastSignificantBits());
+    }
+
+    private long keyOf(StreamKey stream) {
+        return hashes.stream(salt, hashes.text(stream.partitionKey()), stream);
+    }
+
+    /// {@return false if the Bloom filters of all runs exclude an event}
+    public boolean mayBeInRuns(String partitionKey, UUID id) {
+        long key = keyOf(partitionKey, id);
+        return anyRun(
+                PostingKind.IDS,
+                ids ->
+                        ids.idRange().mayContain(id.getMostSignificantBits())
+                                && ids.mayContain(key));
+    }
+
+    /// {@return false if the Bloom filters of all runs exclude a stream}
+    public boolean mayBeInRuns(StreamKey stream) {
+        long key = keyOf(stream);
+        return anyRun(PostingKind.STREAMS, streams -> streams.mayContain(key));
+    }
+
+    private boolean anyRun(PostingKind kind, Predicate<PostingTable> test) {
+        try (SortedRunSet runs = bucket.acquireRuns()) {
+            for (SortedRun run : runs.runs()) {
+                if (test.test(run.postings(kind))) {
+                    return true;
+                }
+            }
+            return false;
+        } catch (DamagedIndexException _) {
+            // The lookup itself reports the damage.
+            return true;
+        }
     }
 
     /// {@return whether the log may have one of a transaction's events}
@@ -75,9 +113,8 @@ public final class LogSearches {
     ///
     /// @param max the number after which to stop, but not between equal versions
     public Postings findStream(StreamKey stream, long version, Direction direction, int max) {
-        long key = hashes.stream(salt, hashes.text(stream.partitionKey()), stream);
         boolean ascending = direction == Direction.FORWARD;
-        return bucket.find(PostingKind.STREAMS, key, logId, version, ascending, max);
+        return bucket.find(PostingKind.STREAMS, keyOf(stream), logId, version, ascending, max);
     }
 
     /// {@return the plan for the next page of a search, by log index; null if its range has no

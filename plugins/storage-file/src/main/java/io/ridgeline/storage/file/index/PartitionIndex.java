@@ -293,6 +293,13 @@ public final class PartitionIndex {
         }
     }
 
+    /// {@return whether no run has an event from a sequence on}
+    public boolean isInMemoryFrom(long sequence) {
+        synchronized (lock) {
+            return tail.firstIndex() == 1 || tail.indexOfSequence(sequence) >= 0;
+        }
+    }
+
     /// {@return the index after the last entry}
     public long indexEnd() {
         synchronized (lock) {

@@ -84,7 +84,11 @@ class BucketIndexTest {
             assertThat(found.count()).isEqualTo(1);
             assertThat(found.index(0)).isEqualTo(i);
             assertThat(log.searches().mayContainAny(entry(9, id).transaction())).isTrue();
+            assertThat(log.searches().mayBeInRuns("s", id)).isTrue();
+            assertThat(log.searches().mayBeInRuns("other", id)).isFalse();
         }
+        assertThat(log.searches().mayBeInRuns(STREAM)).isTrue();
+        assertThat(log.searches().mayBeInRuns(new StreamKey("s", "new"))).isFalse();
     }
 
     private void flush(BucketIndex index, int number) throws IOException {

@@ -113,7 +113,7 @@ record PostgresLogReader(
     private StorageException damaged(long index) {
         return new StorageException(
                 Kind.DAMAGED,
-                "entry %d of partition %s is damaged; it can be repaired from another replica"
+                "entry %d of partition %s is damaged; if the partition has another replica, it is repaired from there"
                         .formatted(index, partition));
     }
 
