@@ -58,7 +58,11 @@ final class AgedTable {
     String measure() throws IOException {
         try (RidgelineCluster node = RidgelineCluster.trained(root, folder, 1, 0);
                 RidgelineClient client = node.connect()) {
+            long began = System.nanoTime();
             store.fill(client);
+            row(
+                    "Filled at %,.0f appends per second.%n",
+                    millions * 1e15 / (System.nanoTime() - began));
         }
         // In the same process, no segment is old enough at first, and then all are.
         store.setWrittenAt(Instant.now().plus(Duration.ofDays(1)));
@@ -169,9 +173,12 @@ final class AgedTable {
 
     private void measureCold(long bytesPerEvent) throws IOException {
         Load cold;
+        double startSeconds;
         PageCache.drop(store.data());
+        long began = System.nanoTime();
         try (RidgelineCluster node = RidgelineCluster.trained(root, folder, 1, 0);
                 RidgelineClient client = node.connect()) {
+            startSeconds = (System.nanoTime() - began) / 1e9;
             load(client, WARM_UP_STREAMS, WARM_LOADS);
             cold = load(client, store.streams(), LOADS);
         }
@@ -182,6 +189,11 @@ final class AgedTable {
             long before = PageCache.bytesRead();
             count(client, Source.all());
             replayed = (double) (PageCache.bytesRead() - before) / store.bytes();
+        }
+        ColdAppends appends;
+        PageCache.drop(store.data());
+        try (RidgelineCluster node = RidgelineCluster.trained(root, folder, 1, 0)) {
+            appends = ColdAppends.measure(node, store.streams());
         }
         try (PostgreSql postgres = new PostgreSql(folder, false, 0)) {
             int streams = store.streams();
@@ -199,6 +211,11 @@ final class AgedTable {
                     "| bytes on disk for an event | %d | %d |",
                     bytesPerEvent, theirBytes / streams / STREAM_EVENTS);
             row("| read from disk for a replay, to the size of the store | %.2f | |", replayed);
+            row("| appends to old streams per second | %,.0f | |", appends.perSecond());
+            row(
+                    "| an append to a cached stream meanwhile | %.1f ms | |",
+                    appends.bystanderMillis());
+            row("| time to start | %.1f s | |", startSeconds);
         }
     }
 
@@ -225,7 +242,7 @@ final class AgedTable {
         return count;
     }
 
-    private static void require(long expected, long found) {
+    static void require(long expected, long found) {
         if (found != expected) {
             throw new IllegalStateException(
                     "found %d events instead of %d".formatted(found, expected));

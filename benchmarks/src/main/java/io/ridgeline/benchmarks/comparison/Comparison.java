@@ -56,6 +56,7 @@ public final class Comparison implements Callable<Integer> {
                     Map.entry("--retention", List.of("--in-postgres")),
                     Map.entry("--commands", List.of("--nodes", "--warm-up", "--slow-disk")),
                     Map.entry("--aged", List.of("--tags")),
+                    Map.entry("--rebuild", List.of()),
                     Map.entry("--calls", List.of("--seconds", "--warm-up", "--umadb")),
                     Map.entry("--targets", List.of("--previous")),
                     Map.entry("--turns", List.of("--seconds", "--warm-up", "--nodes")));
@@ -168,6 +169,15 @@ public final class Comparison implements Callable<Integer> {
             description =
                     "Only compare cold reads in an old store of this many events (${FALLBACK-VALUE}) with PostgreSQL. Prints a table.")
     int agedMillions;
+
+    @Option(
+            names = "--rebuild",
+            arity = "0..1",
+            fallbackValue = "1",
+            paramLabel = "MILLIONS",
+            description =
+                    "Only measure the rebuild of a node and a restore, with this many events (${FALLBACK-VALUE}). Prints a table.")
+    int rebuildMillions;
 
     @Option(names = "--tags", description = "With --aged: give each event a tag.")
     boolean hasTags;
@@ -288,6 +298,13 @@ public final class Comparison implements Callable<Integer> {
             }
             inNewFolder((_, folder) ->
                     System.out.print(new AgedTable(root, folder, agedMillions, hasTags).measure()));
+        }
+        if (spec.commandLine().getParseResult().hasMatchedOption("--rebuild")) {
+            if (rebuildMillions < 1) {
+                throw new ParameterException(spec.commandLine(), "--rebuild takes a number from 1");
+            }
+            inNewFolder((_, folder) ->
+                    System.out.print(new RebuildTable(root, folder, rebuildMillions).measure()));
         }
         if (onlyCalls) {
             inNewFolder((_, folder) ->
