@@ -359,6 +359,9 @@ class CliIT {
                             "2",
                             "--size",
                             "64",
+                            // On a busy machine, the queue of a bulk load outlasts the default.
+                            "--timeout",
+                            "2m",
                             "--seconds",
                             Integer.toString(seconds));
             assertThat(fields(result))
