@@ -51,6 +51,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionTimeoutException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -98,6 +99,25 @@ class MemoryIT {
         node.events()
                 .withDeadlineAfter(seconds, TimeUnit.SECONDS)
                 .append(Requests.append(Requests.event("small", "Happened", "{}")));
+    }
+
+    /// A leak is hard to reproduce, so a failure lists the objects that are left.
+    private static void awaitNoCall() {
+        try {
+            Awaitility.await().atMost(Duration.ofMinutes(1)).until(node::holdsNoCall);
+        } catch (ConditionTimeoutException e) {
+            throw new AssertionError(
+                    "%.0f connections hold %.0f bytes:%n%s"
+                            .formatted(
+                                    node.metric("ridgeline_client_connections"),
+                                    node.metric(
+                                            "ridgeline_memory_used_bytes", "use=\"subscriptions\""),
+                                    node.heapHistogram()
+                                            .lines()
+                                            .filter(line -> line.matches(".*(Call|ReadTask).*"))
+                                            .collect(Collectors.joining("\n"))),
+                    e);
+        }
     }
 
     private static NewEvent event(String stream, int bytes) {
@@ -211,7 +231,7 @@ class MemoryIT {
                                         request.method().equals(answered)
                                                 ? Status.Code.OK
                                                 : Status.Code.UNIMPLEMENTED));
-        Awaitility.await().atMost(Duration.ofMinutes(1)).until(node::holdsNoCall);
+        awaitNoCall();
     }
 
     private static Status.Code endOf(ExpandingRequests.Request request) {
@@ -349,6 +369,7 @@ class MemoryIT {
                 reader.close();
             }
         }
+        awaitNoCall();
     }
 
     /// Without a limit, each of these sets of subscriptions would take more than the heap.
@@ -384,7 +405,7 @@ class MemoryIT {
         } finally {
             channel.shutdownNow();
         }
-        Awaitility.await().atMost(Duration.ofMinutes(1)).until(node::holdsNoCall);
+        awaitNoCall();
     }
 
     /// Without a limit, the patterns of these reads would take more than the heap.
@@ -458,7 +479,7 @@ class MemoryIT {
         } finally {
             channel.shutdownNow();
         }
-        Awaitility.await().atMost(Duration.ofMinutes(1)).until(node::holdsNoCall);
+        awaitNoCall();
     }
 
     private static Stream<Named<Filter>> expensiveFilters() {
