@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -112,9 +113,15 @@ public final class Ancestry {
 
     /// Announces the searches for a condition.
     public void prefetch(String key, QueryCondition condition) {
+        forEachSearch(key, condition, (each, search) -> each.storage().prefetch(search));
+    }
+
+    /// Passes each log that a condition covers to an action, with the search in that log.
+    void forEachSearch(
+            String key, QueryCondition condition, BiConsumer<ReplicaLog, Search> action) {
         Search search = condition.search(key);
         for (ReplicaLog each : logsAfter(key, condition.after())) {
-            each.storage().prefetch(search);
+            action.accept(each, search);
             search = search.after(-1);
         }
     }

@@ -51,7 +51,9 @@ public final class ColdLookups {
         for (AppendCondition condition : request.conditions()) {
             switch (condition) {
                 case StreamCondition stream -> cold.add(stream.stream());
-                case QueryCondition query -> cold.add(transaction.partitionKey(), query);
+                case QueryCondition query ->
+                        cold.ancestry.forEachSearch(
+                                transaction.partitionKey(), query, cold::addSearch);
             }
         }
         return cold.lookups;
@@ -102,15 +104,10 @@ public final class ColdLookups {
         }
     }
 
-    private void add(String key, QueryCondition condition) {
-        Search search = condition.search(key);
-        for (ReplicaLog log : ancestry.logsAfter(key, condition.after())) {
-            Search inLog = search;
-            if (searches < SEARCHES_MAX && log.storage().mayReadToSearch(inLog)) {
-                searches++;
-                add(log, reader -> reader.search(inLog, Long.MAX_VALUE, SEARCH_BYTES));
-            }
-            search = search.after(-1);
+    private void addSearch(ReplicaLog log, Search search) {
+        if (searches < SEARCHES_MAX && log.storage().mayReadToSearch(search)) {
+            searches++;
+            add(log, reader -> reader.search(search, Long.MAX_VALUE, SEARCH_BYTES));
         }
     }
 

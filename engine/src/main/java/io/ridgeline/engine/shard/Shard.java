@@ -117,7 +117,6 @@ public final class Shard {
         this.settings = settings;
         this.bucket = bucket;
         this.ports = ports;
-
         Limits limits = settings.limits();
         this.budgets =
                 new SharedBudgets(
