@@ -9,7 +9,7 @@ import io.ridgeline.spi.storage.LogBucket;
 import io.ridgeline.spi.storage.PartitionLog;
 import io.ridgeline.spi.storage.StorageException;
 import io.ridgeline.storage.file.disk.Disk;
-import io.ridgeline.storage.file.disk.PageLoader;
+import io.ridgeline.storage.file.disk.PageCacheMisses;
 import io.ridgeline.storage.file.index.BucketIndex;
 import io.ridgeline.storage.file.index.IndexCompactor;
 import io.ridgeline.storage.file.index.SpareTables;
@@ -386,7 +386,7 @@ final class Bucket implements LogBucket {
     @Override
     public boolean isCold() {
         // A simulated disk must not depend on the page cache of the process.
-        return folder.disk().hasThreads() && PageLoader.isCold();
+        return folder.disk().hasThreads() && PageCacheMisses.areRecent();
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.ridgeline.storage.file;
 import io.ridgeline.storage.file.disk.Disk;
 import io.ridgeline.storage.file.disk.DiskFile;
 import io.ridgeline.storage.file.disk.Mapping;
+import io.ridgeline.storage.file.disk.PageCacheMisses;
 import io.ridgeline.storage.file.disk.PageLoader;
 import io.ridgeline.storage.file.index.EntryLocations;
 import io.ridgeline.storage.file.manifest.Manifest;
@@ -165,7 +166,7 @@ final class SegmentFileCache implements AutoCloseable {
             long startedAt = System.nanoTime();
             int count = file.read(to, offset);
             if (count <= LOOKUP_BYTES_MAX) {
-                PageLoader.onUnmappedRead(System.nanoTime() - startedAt);
+                PageCacheMisses.onUnmappedRead(System.nanoTime() - startedAt);
             }
             return count;
         }

@@ -6,7 +6,7 @@ import io.ridgeline.spi.storage.Direction;
 import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.StorageException;
 import io.ridgeline.spi.storage.StreamEntries;
-import io.ridgeline.storage.file.disk.PageLoader;
+import io.ridgeline.storage.file.disk.PageCacheMisses;
 import io.ridgeline.storage.file.disk.ParallelReads;
 import io.ridgeline.storage.file.index.EntryLocations;
 import io.ridgeline.storage.file.index.PartitionIndex;
@@ -152,13 +152,21 @@ final class StreamReader {
             bytes += entry.lengthBytes();
         }
 
+        /// The last test reads the index, so the others come first.
+        private boolean mayGainFromThreads(Postings postings) {
+            return bytesMax >= FEW_BYTES
+                    && isCold.getAsBoolean()
+                    && isScattered(postings, 0)
+                    && !isScan(postings);
+        }
+
         /// Adds the first entries of postings that lie far apart. While these are not cached,
         /// several are requested together.
         ///
         /// @return the number of postings that were used
         private int addScattered(Postings postings) {
             int next = 0;
-            long misses = PageLoader.misses();
+            long misses = PageCacheMisses.count();
             // A single entry shows whether the others are worth the threads.
             int count = 1;
             while (hasRoom() && isScattered(postings, next)) {
@@ -177,10 +185,10 @@ final class StreamReader {
                     }
                     next++;
                 }
-                if (next < end || PageLoader.misses() == misses) {
+                if (next < end || PageCacheMisses.count() == misses) {
                     break;
                 }
-                misses = PageLoader.misses();
+                misses = PageCacheMisses.count();
                 // Leaves room for entries of twice the size of those so far.
                 long expectedBytes = 2 * bytes / Math.max(1, entries.size()) + 1;
                 count = Math.clamp((bytesMax - bytes) / expectedBytes, 1, TOGETHER_MAX);
@@ -202,10 +210,7 @@ final class StreamReader {
         /// @return false if the page ends before the last of them, because it is full or an entry
         ///   is damaged
         boolean addAll(Postings postings) {
-            int next =
-                    bytesMax >= FEW_BYTES && isCold.getAsBoolean() && !isScan(postings)
-                            ? addScattered(postings)
-                            : 0;
+            int next = mayGainFromThreads(postings) ? addScattered(postings) : 0;
             while (next < postings.count()) {
                 if (!hasRoom()) {
                     return false;

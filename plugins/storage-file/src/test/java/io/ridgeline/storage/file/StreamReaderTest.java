@@ -9,7 +9,7 @@ import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.LogPosition;
 import io.ridgeline.spi.storage.StorageException;
 import io.ridgeline.spi.tck.TestEntries;
-import io.ridgeline.storage.file.disk.PageLoader;
+import io.ridgeline.storage.file.disk.PageCacheMisses;
 import io.ridgeline.storage.file.index.BucketIndex;
 import io.ridgeline.storage.file.index.EntryLocations;
 import io.ridgeline.storage.file.index.PartitionIndex;
@@ -62,7 +62,7 @@ class StreamReaderTest {
     }
 
     private List<Entry> readFromDisk(EntryLocations locations) {
-        PageLoader.onMiss();
+        PageCacheMisses.onMiss();
         List<Entry> found = new ArrayList<>();
         for (int i = 0; i < locations.count() && locations.index(i) != damagedIndex; i++) {
             found.add(log.get((int) locations.index(i) - 1));
