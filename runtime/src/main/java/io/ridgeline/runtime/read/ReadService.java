@@ -14,6 +14,7 @@ import io.ridgeline.runtime.read.fetch.Fetcher;
 import io.ridgeline.runtime.read.listing.StreamListing;
 import io.ridgeline.runtime.read.merge.MergeBuffers;
 import io.ridgeline.runtime.read.merge.MergeContext;
+import io.ridgeline.runtime.read.merge.MergeStops;
 import io.ridgeline.runtime.read.position.LocalPartitions;
 import io.ridgeline.runtime.read.position.ReadIndexes;
 import io.ridgeline.runtime.read.scan.ScanContext;
@@ -65,12 +66,14 @@ public final class ReadService {
                         remoteNodes, ReadIndexes::submit, node.addresses(), settings.timeout());
         fetcher = new Fetcher(node, readIndexes, answersFetches, settings.timeout());
         MergeBuffers buffers = new MergeBuffers(readAhead);
+        MergeStops stops = new MergeStops();
         here =
                 new ReadScope(
                         new MergeContext(
                                 new LocalPartitions(node),
                                 node.time(),
                                 buffers,
+                                stops,
                                 settings.pageBytes()),
                         node.threads().pool("read", settings.threads()));
         // A pool of their own, so that a node that does not answer delays no local read.
@@ -80,6 +83,7 @@ public final class ReadService {
                                 new LocalPartitions(node, fetcher),
                                 node.time(),
                                 buffers,
+                                stops,
                                 settings.pageBytes()),
                         node.threads().pool("fetch", Fetcher.THREADS));
         fetchingThreads =

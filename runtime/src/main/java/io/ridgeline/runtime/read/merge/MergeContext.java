@@ -7,4 +7,8 @@ import io.ridgeline.runtime.time.NodeTime;
 ///
 /// @param pageBytesMax the largest page that is read from a partition
 public record MergeContext(
-        LocalPartitions partitions, NodeTime time, MergeBuffers buffers, int pageBytesMax) {}
+        LocalPartitions partitions,
+        NodeTime time,
+        MergeBuffers buffers,
+        MergeStops stops,
+        int pageBytesMax) {}

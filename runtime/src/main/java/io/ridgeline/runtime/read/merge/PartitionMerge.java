@@ -47,6 +47,9 @@ public final class PartitionMerge implements AutoCloseable {
     private final Map<PartitionId, PartitionSource> sources = new HashMap<>();
     private final SortedMap<PartitionId, Integer> histories = new TreeMap<>();
 
+    /// The stop of the merge that this one probably continues.
+    private final Map<PartitionId, Long> hints;
+
     /// The places at which the merge began, until it has passed the latest of them.
     private final Map<Partition, Long> places = new HashMap<>();
 
@@ -75,6 +78,7 @@ public final class PartitionMerge implements AutoCloseable {
         this.table = context.partitions().table();
         this.range = start.range();
         this.wake = wake;
+        hints = context.stops().take(range.isForward() ? range.first() - 1 : range.last());
         isRestored =
                 selected.stream().anyMatch(partition -> partition.published().origin() != null);
         for (Partition partition : selected) {
@@ -131,6 +135,7 @@ public final class PartitionMerge implements AutoCloseable {
             if (range.ordered()) {
                 source.setOrdered(isRestored);
             }
+            source.hint(hints.getOrDefault(id, PartitionSource.NO_STOP));
             sources.put(id, source);
             noteHistory(id, source.cursor.history());
             return source;
@@ -267,5 +272,10 @@ public final class PartitionMerge implements AutoCloseable {
     public void close() {
         stopWaiting();
         context.buffers().onResume(merge);
+        if (merge.lastOrdinal() >= 0) {
+            Map<PartitionId, Long> stop = new HashMap<>();
+            sources.forEach((partition, source) -> stop.put(partition, source.stop()));
+            context.stops().add(merge.lastOrdinal(), stop);
+        }
     }
 }

@@ -5,6 +5,7 @@ import io.ridgeline.engine.order.MergeSource;
 import io.ridgeline.engine.state.ClosedTime;
 import io.ridgeline.engine.state.PartitionView;
 import io.ridgeline.runtime.read.cursor.PartitionCursor;
+import io.ridgeline.runtime.read.log.ConfirmedLog;
 import io.ridgeline.runtime.read.position.ReadIndex;
 import io.ridgeline.runtime.read.position.ReadRefusals;
 import io.ridgeline.runtime.refusal.PartitionRefusals;
@@ -13,12 +14,19 @@ import org.jspecify.annotations.Nullable;
 
 /// Lets the engine's merge read a partition of this node. A subclass takes the events.
 public abstract class PartitionSource implements MergeSource {
+    /// The value of [#stop] while nothing is known.
+    static final long NO_STOP = Long.MAX_VALUE;
+
     /// The merge begins at this cursor, and reads with it, but does not move it.
     protected final PartitionCursor cursor;
 
     private boolean isOrdered;
     private boolean isRestored;
     private long passed;
+
+    /// The last sequence up to the ordinal that the merge has reached. Before the first search, it
+    /// is a hint, or [#NO_STOP].
+    private long stop = NO_STOP;
 
     protected PartitionSource(PartitionCursor cursor) {
         this.cursor = cursor;
@@ -39,6 +47,16 @@ public abstract class PartitionSource implements MergeSource {
     /// {@return the sequence up to which a forward merge has passed all events}
     long passed() {
         return passed;
+    }
+
+    /// {@return the hint for a merge that continues this one}
+    final long stop() {
+        return stop;
+    }
+
+    /// Takes the [#stop] of an earlier merge.
+    final void hint(long sequence) {
+        stop = sequence;
     }
 
     @Override
@@ -68,7 +86,11 @@ public abstract class PartitionSource implements MergeSource {
 
     @Override
     public long lastUpTo(long ordinal, long lastSequence, Extent extent) {
-        return cursor.logUpTo(extent.lastIndex()).lastUpTo(ordinal, lastSequence);
+        ConfirmedLog log = cursor.logUpTo(extent.lastIndex());
+        // The search is shortest if its result is the last sequence that it considers.
+        boolean isUpperBound = stop < lastSequence && log.ordinalAt(stop + 1) > ordinal;
+        stop = log.lastUpTo(ordinal, isUpperBound ? stop : lastSequence);
+        return stop;
     }
 
     @Override
@@ -94,6 +116,7 @@ public abstract class PartitionSource implements MergeSource {
     @Override
     public void onPassed(long sequence) {
         passed = sequence;
+        stop = cursor.isForward() ? sequence : sequence - 1;
     }
 
     @Override

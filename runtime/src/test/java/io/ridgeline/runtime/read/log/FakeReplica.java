@@ -56,6 +56,7 @@ public final class FakeReplica implements LogReader {
     public final Partition partition = QuietLoop.withLog(PARTITION, this);
     Runnable duringNextRead = () -> {};
     private long size;
+    private int reads;
 
     public FakeReplica() {
         fill(0, EVENTS);
@@ -71,7 +72,12 @@ public final class FakeReplica implements LogReader {
         size = 0;
     }
 
+    public int reads() {
+        return reads;
+    }
+
     private void onRead() {
+        reads++;
         Runnable fault = duringNextRead;
         duringNextRead = () -> {};
         fault.run();

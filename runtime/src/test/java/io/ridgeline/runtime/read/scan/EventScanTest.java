@@ -18,6 +18,7 @@ import io.ridgeline.runtime.read.log.FakeReplica;
 import io.ridgeline.runtime.read.log.FakeReplica.Fault;
 import io.ridgeline.runtime.read.merge.MergeBuffers;
 import io.ridgeline.runtime.read.merge.MergeContext;
+import io.ridgeline.runtime.read.merge.MergeStops;
 import io.ridgeline.runtime.read.position.LocalPartitions;
 import io.ridgeline.runtime.read.position.ReadIndexes;
 import io.ridgeline.runtime.read.scan.ScanRequest.Source;
@@ -41,6 +42,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Every kind of scan gives all its events or an error, if its replica is rebuilt or recovered
@@ -127,9 +129,76 @@ class EventScanTest {
                 .containsExactly(PartitionPosition.getDefaultInstance());
     }
 
+    @ParameterizedTest
+    @EnumSource(Direction.class)
+    void aMergeThatContinuesAnotherDoesNotSearchTheLog(Direction direction) {
+        FakeReplica replica = new FakeReplica();
+        replica.fill(0, 100_000);
+        MergeStops stops = new MergeStops();
+        int step = direction == Direction.FORWARD ? 1 : -1;
+        long next = 50_000;
+        List<Integer> reads = new ArrayList<>();
+        for (int page = 0; page < 3; page++) {
+            OrderStart start =
+                    OrderStart.newBuilder()
+                            .setOrdinal(FakeReplica.event(next - step).ordinal())
+                            .build();
+            ScanRequest request =
+                    new ScanRequest(
+                            new Source.Merged(List.of(), start, false),
+                            new Start.At(direction == Direction.FORWARD ? 0 : Long.MAX_VALUE),
+                            direction,
+                            () -> EventFilter.of(Filter.getDefaultInstance()),
+                            2,
+                            NOW);
+            List<Long> sequences = new ArrayList<>();
+            int before = replica.reads();
+            try (EventScan scan =
+                    begin(
+                            replica,
+                            stops,
+                            request,
+                            event -> sequences.add(event.content().sequence()))) {
+                scan.step(1);
+            }
+            reads.add(replica.reads() - before);
+
+            assertThat(sequences).containsExactly(next, next + step);
+            next += 2L * step;
+        }
+
+        assertThat(reads.getFirst()).isGreaterThan(20);
+        assertThat(reads.subList(1, 3)).allMatch(count -> count <= 8);
+    }
+
     private static List<Long> all(ScanRequest request) {
         List<Long> all = LongStream.range(0, FakeReplica.EVENTS).boxed().toList();
         return request.direction() == Direction.FORWARD ? all : all.reversed();
+    }
+
+    private static EventScan begin(
+            FakeReplica replica, MergeStops stops, ScanRequest request, ScanSink sink) {
+        PartitionTable table =
+                new PartitionTable(
+                        QuietLoop.CLUSTER, List.of(replica.partition), _ -> replica.partition.id());
+        NodeContext node = QuietLoop.context(table);
+        MergeContext merges =
+                new MergeContext(
+                        new LocalPartitions(node),
+                        NodeTime.of(new NodeId("a"), new NodeThreads()),
+                        new MergeBuffers(new MemoryShare(1 << 20)),
+                        stops,
+                        1);
+        ReadIndexes indexes =
+                new ReadIndexes(
+                        new RemoteNodes(TestConfig.faultTolerance(Map.of())),
+                        ReadIndexes::submit,
+                        node.addresses(),
+                        Duration.ZERO);
+        ScanContext context =
+                new ScanContext(
+                        merges, indexes, CallAccess.UNLIMITED, System.nanoTime(), () -> {}, null);
+        return Objects.requireNonNull(new PendingScan(request, context).tryBegin(sink));
     }
 
     /// A scan that has delivered its first event.
@@ -139,36 +208,12 @@ class EventScanTest {
         final EventScan scan;
 
         Reader(ScanRequest request) {
-            PartitionTable table =
-                    new PartitionTable(
-                            QuietLoop.CLUSTER,
-                            List.of(replica.partition),
-                            _ -> replica.partition.id());
-            NodeContext node = QuietLoop.context(table);
-            MergeContext merges =
-                    new MergeContext(
-                            new LocalPartitions(node),
-                            NodeTime.of(new NodeId("a"), new NodeThreads()),
-                            new MergeBuffers(new MemoryShare(1 << 20)),
-                            1);
-            ReadIndexes indexes =
-                    new ReadIndexes(
-                            new RemoteNodes(TestConfig.faultTolerance(Map.of())),
-                            ReadIndexes::submit,
-                            node.addresses(),
-                            Duration.ZERO);
-            ScanContext context =
-                    new ScanContext(
-                            merges,
-                            indexes,
-                            CallAccess.UNLIMITED,
-                            System.nanoTime(),
-                            () -> {},
-                            null);
             scan =
-                    Objects.requireNonNull(
-                            new PendingScan(request, context)
-                                    .tryBegin(event -> !sequences.add(event.content().sequence())));
+                    begin(
+                            replica,
+                            new MergeStops(),
+                            request,
+                            event -> !sequences.add(event.content().sequence()));
             assertThat(scan.step(1)).isEqualTo(LogMerge.Pause.YIELDED);
             assertThat(sequences).hasSize(1);
         }
