@@ -29,7 +29,8 @@ record DuplicateCheck(InputEvent line, State state) {
             // An earlier import has copied the event before it was hidden.
             return new DuplicateCheck(line, State.SAME);
         }
-        if (!isSame(line, stored)) {
+        // The content of a skipped event is hidden.
+        if (stored.isSkipped() ? !stored.stream().equals(line.stream()) : !isSame(line, stored)) {
             return new DuplicateCheck(line, State.OTHER);
         }
         if (stored.isSkipped()
@@ -39,13 +40,9 @@ record DuplicateCheck(InputEvent line, State state) {
         return new DuplicateCheck(line, mayBeResent ? State.RESENT : State.OTHER);
     }
 
-    /// {@return whether the events are equal, whatever their metadata}
-    private static boolean isSame(InputEvent line, RecordedEvent found) {
+    /// {@return whether the events are equal, apart from their metadata and times}
+    static boolean isSame(InputEvent line, RecordedEvent found) {
         EventData event = line.event();
-        if (found.isSkipped()) {
-            // Its content is hidden.
-            return found.stream().equals(line.stream());
-        }
         return found.stream().equals(line.stream())
                 && found.type().equals(event.type())
                 && found.contentType().equals(InputEvent.storedContentType(event.contentType()))

@@ -8,11 +8,9 @@ import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.RidgelineException;
 import io.ridgeline.client.Source;
-import io.ridgeline.client.Tag;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.ArrayDeque;
-import java.util.Arrays;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -21,13 +19,13 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Reads imported events back, and compares their number and checksums with those of the source.
+/// Reads imported events back, and compares them with those of the source.
 ///
 /// It reads the part of the cluster order that should have them, and looks up the missing ones by
 /// id. So it needs little memory, and other events in the cluster do not matter.
@@ -41,12 +39,13 @@ public final class ImportCheck {
     private record KeyedId(String partitionKey, UUID id) {}
 
     /// The stored copy of an event.
-    @SuppressWarnings("ArrayRecordComponent") // never compared as a whole
-    private record Copy(byte[] checksum, long ordinal) {}
+    private record Copy(boolean isEqual, long ordinal) {}
 
     private final RidgelineClient client;
     private final EventHasher hasher = new EventHasher();
     private final MessageDigest totalDigest = EventHasher.sha256();
+    private CompletableFuture<Optional<InputEvent>> running =
+            CompletableFuture.completedFuture(Optional.empty());
     private boolean hasScanFailed;
     private long events;
     private long lastOrdinal;
@@ -68,27 +67,37 @@ public final class ImportCheck {
         return HexFormat.of().formatHex(totalDigest.digest());
     }
 
-    /// {@return the first event that is missing or different; null if all are equal}
+    /// Checks stored events on another thread. Call [#awaitMismatch] before any other method.
     ///
-    /// @param isResent whether an event was found to be a copy with other metadata
-    @Nullable InputEvent firstMismatch(List<InputEvent> imported, Predicate<InputEvent> isResent) {
+    /// @param resent the events that were found to be copies with other metadata
+    void begin(List<InputEvent> imported, Set<InputEvent> resent) {
+        running =
+                CompletableFuture.supplyAsync(
+                        () -> firstMismatch(imported, resent), Thread::startVirtualThread);
+    }
+
+    /// {@return the first event of the last check that is missing or different; null if all are
+    /// equal}
+    @Nullable InputEvent awaitMismatch() {
+        return await(running).orElse(null);
+    }
+
+    private Optional<InputEvent> firstMismatch(List<InputEvent> imported, Set<InputEvent> resent) {
         IdentityHashMap<InputEvent, Copy> copies = new IdentityHashMap<>();
         if (!hasScanFailed && imported.size() >= SCANNED_EVENTS_MIN) {
             scan(imported, copies);
         }
         lookUp(imported.stream().filter(each -> !copies.containsKey(each)).toList(), copies);
         for (InputEvent source : imported) {
-            byte[] expected = checksum(source.stream(), source.event());
             Copy copy = copies.get(source);
-            if (copy == null
-                    || !(isResent.test(source) || Arrays.equals(expected, copy.checksum))) {
-                return source;
+            if (copy == null || !(copy.isEqual || resent.contains(source))) {
+                return Optional.of(source);
             }
-            totalDigest.update(expected);
+            totalDigest.update(checksum(source.stream(), source.event()));
             events++;
             checkOrder(source, copy.ordinal);
         }
-        return null;
+        return Optional.empty();
     }
 
     /// {@return a warning if the cluster order of the events is not that of the source}
@@ -153,9 +162,12 @@ public final class ImportCheck {
         }
     }
 
-    private Copy copyOf(InputEvent source, RecordedEvent stored) {
-        EventData content = content(stored, source.event().created().isPresent());
-        return new Copy(checksum(stored.stream(), content), timedOrdinal(stored));
+    private static Copy copyOf(InputEvent source, RecordedEvent stored) {
+        boolean isEqual =
+                DuplicateCheck.isSame(source, stored)
+                        && stored.metadata().equals(ByteBuffer.wrap(source.event().metadata()))
+                        && source.event().created().map(stored.created()::equals).orElse(true);
+        return new Copy(isEqual, timedOrdinal(stored));
     }
 
     /// {@return the ordinal; 0 for an event without a commit time}
@@ -163,31 +175,12 @@ public final class ImportCheck {
         return stored.commitTime().isPresent() ? stored.ordinal() : 0;
     }
 
-    private static Optional<RecordedEvent> await(
-            CompletableFuture<Optional<RecordedEvent>> lookup) {
+    private static <T> T await(CompletableFuture<T> result) {
         try {
-            return lookup.join();
+            return result.join();
         } catch (CompletionException e) {
             throw e.getCause() instanceof RidgelineException known ? known : e;
         }
-    }
-
-    private static EventData content(RecordedEvent stored, boolean withTime) {
-        EventData event =
-                EventData.of(stored.type(), stored.contentType(), bytes(stored.data()))
-                        .withId(stored.id())
-                        .withMetadata(bytes(stored.metadata()))
-                        .withSchemaId(stored.schemaId());
-        for (Tag tag : stored.tags()) {
-            event = event.withTag(tag.key(), tag.value());
-        }
-        return withTime ? event.withCreated(stored.created()) : event;
-    }
-
-    private static byte[] bytes(ByteBuffer buffer) {
-        byte[] bytes = new byte[buffer.remaining()];
-        buffer.get(bytes);
-        return bytes;
     }
 
     private byte[] checksum(String stream, EventData event) {

@@ -19,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
+import java.util.Set;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -57,7 +58,7 @@ public final class Importer {
 
     private final EventHasher hasher = new EventHasher();
 
-    /// The events that were added since the last check.
+    /// The events that were added since the last check began.
     private final List<InputEvent> unchecked = new ArrayList<>();
 
     private final SequencedMap<String, Batch> open = new LinkedHashMap<>();
@@ -144,7 +145,7 @@ public final class Importer {
                 if (placeholders.isFull()
                         || unchecked.size() >= OPEN_EVENTS_MAX
                         || uncheckedBytes >= OPEN_BYTES_MAX) {
-                    finishPart();
+                    storePart();
                 }
                 if (events % EVENTS_PER_LOOK == 0) {
                     look.accept(events);
@@ -267,12 +268,27 @@ public final class Importer {
 
     /// Waits until the events so far are stored, and checks them.
     private void finishPart() throws InterruptedException {
+        storePart();
+        awaitCheck();
+    }
+
+    /// Waits until the events so far are stored. Their check runs while the next part is stored.
+    private void storePart() throws InterruptedException {
         sendAll();
         sender.drain();
         sender.requireRunning();
         placeholders.hide();
-        InputEvent wrong =
-                check == null ? null : check.firstMismatch(unchecked, sender.resent()::contains);
+        awaitCheck();
+        if (check != null && !unchecked.isEmpty()) {
+            check.begin(List.copyOf(unchecked), Set.copyOf(sender.resent()));
+        }
+        sender.resent().clear();
+        unchecked.clear();
+        uncheckedBytes = 0;
+    }
+
+    private void awaitCheck() throws InterruptedException {
+        InputEvent wrong = check == null ? null : check.awaitMismatch();
         if (wrong != null) {
             throw failure(
                     "IMPORT_MISMATCH",
@@ -280,9 +296,6 @@ public final class Importer {
                     "event %s is missing or different in the cluster; it may have been trimmed or skipped since an earlier import"
                             .formatted(wrong.event().id()));
         }
-        sender.resent().clear();
-        unchecked.clear();
-        uncheckedBytes = 0;
     }
 
     private void add(InputEvent line) throws InterruptedException {

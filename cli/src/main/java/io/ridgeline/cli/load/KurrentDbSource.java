@@ -1,16 +1,9 @@
 package io.ridgeline.cli.load;
 
-import io.grpc.Metadata;
-import io.grpc.Status;
 import io.kurrent.dbclient.KurrentDBClient;
 import io.kurrent.dbclient.KurrentDBConnectionString;
 import io.kurrent.dbclient.KurrentDBPersistentSubscriptionsClient;
-import io.kurrent.dbclient.Position;
-import io.kurrent.dbclient.ReadAllOptions;
-import io.kurrent.dbclient.ReadStreamOptions;
 import io.kurrent.dbclient.RecordedEvent;
-import io.kurrent.dbclient.ResolvedEvent;
-import io.kurrent.dbclient.StreamNotFoundException;
 import io.ridgeline.admin.input.EventSource;
 import io.ridgeline.admin.input.InputEvent;
 import io.ridgeline.admin.input.RepeatedLineCounter;
@@ -18,22 +11,15 @@ import io.ridgeline.api.forms.ReservedNames;
 import io.ridgeline.client.EventData;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the events that a KurrentDB server has at the start, without system events and links.
@@ -42,16 +28,11 @@ import org.jspecify.annotations.Nullable;
 /// left out, by asking where each stream begins. A complete import also gets the metadata of
 /// streams, and at last a line for each stream that has no events left.
 public final class KurrentDbSource implements EventSource {
-    private static final int PAGE_EVENTS = 128;
-    private static final int CACHED_STREAMS_MAX = 100_000;
-    private static final long TIMEOUT_SECONDS = 60;
-    private static final Metadata.Key<String> EXCEPTION =
-            Metadata.Key.of("exception", Metadata.ASCII_STRING_MARSHALLER);
-
     private static final int CATEGORIES_MAX = 10_000;
     private static final String TOMBSTONE_TYPE = "$streamDeleted";
 
     private final KurrentDBClient client;
+    private final KurrentDbReader reader;
     private final boolean isComplete;
 
     /// The last revisions of the streams that have no events left; -1 if only a tombstone is known.
@@ -62,14 +43,6 @@ public final class KurrentDbSource implements EventSource {
     /// The revisions that the last links will have here, by the names of their streams.
     private final Map<String, Long> categories = new TreeMap<>();
 
-    private final Deque<RecordedEvent> page = new ArrayDeque<>();
-    private final Map<String, CompletableFuture<Long>> firstRevisions = new HashMap<>();
-    private @Nullable Position end;
-
-    /// The position of the first event of the next page; null at the start.
-    private @Nullable Position next;
-
-    private boolean isExhausted;
     private long events;
     private final RepeatedLineCounter ids = RepeatedLineCounter.withinHeap();
     private long repeatedIds;
@@ -88,18 +61,15 @@ public final class KurrentDbSource implements EventSource {
             throw new IOException(
                     "the source is not a URL like kurrentdb://USER:PASSWORD@HOST:2113");
         }
+        reader = KurrentDbReader.start(client, event -> isWanted(event, isComplete));
     }
 
     @Override
     public @Nullable InputEvent next() throws IOException {
-        while (!page.isEmpty() || !isExhausted) {
-            RecordedEvent event = page.poll();
-            if (event == null) {
-                readPage();
-                continue;
-            }
+        for (KurrentDbReader.Found found = reader.next(); found != null; found = reader.next()) {
+            RecordedEvent event = found.event();
             String stream = event.getStreamId();
-            long first = await(firstRevision(stream));
+            long first = found.firstRevision();
             if (event.getEventType().equals(TOMBSTONE_TYPE)) {
                 tombstones.add(stream);
                 emptyStreams.putIfAbsent(stream, -1L);
@@ -155,7 +125,9 @@ public final class KurrentDbSource implements EventSource {
         List<String> persistent;
         try {
             persistent =
-                    await(KurrentDBPersistentSubscriptionsClient.from(client).listAll()).stream()
+                    KurrentDbReader.await(
+                                    KurrentDBPersistentSubscriptionsClient.from(client).listAll())
+                            .stream()
                             .map(each -> each.getEventSource() + "::" + each.getGroupName())
                             .sorted()
                             .toList();
@@ -221,31 +193,7 @@ public final class KurrentDbSource implements EventSource {
         return warnings;
     }
 
-    private void readPage() throws IOException {
-        if (end == null) {
-            List<RecordedEvent> last = read(ReadAllOptions.get().backwards().fromEnd().maxCount(1));
-            isExhausted = last.isEmpty();
-            end = isExhausted ? null : last.getFirst().getPosition();
-            return;
-        }
-        if (firstRevisions.size() > CACHED_STREAMS_MAX) {
-            firstRevisions.clear();
-        }
-        ReadAllOptions options = ReadAllOptions.get().maxCount(PAGE_EVENTS + 1);
-        List<RecordedEvent> found =
-                read(next == null ? options.fromStart() : options.fromPosition(next));
-        next = found.size() > PAGE_EVENTS ? found.getLast().getPosition() : null;
-        isExhausted = next == null || next.compareTo(end) > 0;
-        for (RecordedEvent event : found.subList(0, Math.min(PAGE_EVENTS, found.size()))) {
-            if (event.getPosition().compareTo(end) <= 0 && isWanted(event)) {
-                page.add(event);
-                // The lookups of a page run at the same time.
-                var _ = firstRevision(event.getStreamId());
-            }
-        }
-    }
-
-    private boolean isWanted(RecordedEvent event) {
+    private static boolean isWanted(RecordedEvent event, boolean isComplete) {
         String stream = event.getStreamId();
         String type = event.getEventType();
         if (subjectOf(stream).startsWith(ReservedNames.PREFIX)) {
@@ -257,51 +205,6 @@ public final class KurrentDbSource implements EventSource {
                 || (isComplete && type.equals(TOMBSTONE_TYPE));
     }
 
-    private List<RecordedEvent> read(ReadAllOptions options) throws IOException {
-        return await(client.readAll(options)).getEvents().stream()
-                .map(ResolvedEvent::getOriginalEvent)
-                .toList();
-    }
-
-    /// {@return the revision of the first event that readers of a stream see; the highest number if
-    /// there is none}
-    private CompletableFuture<Long> firstRevision(String stream) {
-        return firstRevisions.computeIfAbsent(
-                stream,
-                _ ->
-                        client.readStream(stream, ReadStreamOptions.get().fromStart().maxCount(1))
-                                .handle((found, failure) -> {
-                                    if (failure != null && !isDeleted(failure)) {
-                                        throw new CompletionException(failure);
-                                    }
-                                    return failure != null || found.getEvents().isEmpty()
-                                            ? Long.MAX_VALUE
-                                            : found.getEvents()
-                                                    .getFirst()
-                                                    .getOriginalEvent()
-                                                    .getRevision();
-                                }));
-    }
-
-    private static boolean isDeleted(Throwable failure) {
-        Metadata trailers = Status.trailersFromThrowable(failure);
-        return failure instanceof StreamNotFoundException
-                || (trailers != null && "stream-deleted".equals(trailers.get(EXCEPTION)));
-    }
-
-    private static <T> T await(CompletableFuture<T> result) throws IOException {
-        try {
-            return result.orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
-        } catch (CompletionException e) {
-            throw new IOException(
-                    "cannot read from KurrentDB; check its address, the option tls, and that the user may read $all: "
-                            + Objects.requireNonNullElse(
-                                    Objects.requireNonNullElse(e.getCause(), e).getMessage(),
-                                    "no answer in time"),
-                    e);
-        }
-    }
-
     @Override
     public String unit() {
         return "event";
@@ -309,6 +212,7 @@ public final class KurrentDbSource implements EventSource {
 
     @Override
     public void close() {
+        reader.close();
         var _ = client.shutdown();
     }
 }

@@ -3,6 +3,7 @@ package io.ridgeline.it.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ridgeline.api.v1.PartitionStatus;
 import io.ridgeline.client.Append;
 import io.ridgeline.client.AppendResult;
 import io.ridgeline.client.Expect;
@@ -184,6 +185,21 @@ class OrderedImportIT {
         return ids;
     }
 
+    /// Changes the content of an event. An import may read it from any node.
+    private void skipOnAllNodes(RecordedEvent event) {
+        client.operations().skip(event, "changes its content");
+        cluster.eventually(
+                PATIENCE,
+                () -> {
+                    assertThat(cluster.status(1).getPartitionsList())
+                            .flatMap(PartitionStatus::getProgressList)
+                            .allMatch(each -> each.getMissingEntries() == 0);
+                    assertThat(cluster.numbers())
+                            .flatMap(node -> cluster.status(node).getPartitionsList())
+                            .allMatch(each -> each.getUnconfirmedEntries() == 0);
+                });
+    }
+
     private Outcome importFrom(FakeKurrentDb source) {
         return Cli.inThisJvm(folder, cluster.node(3).port())
                 .run(
@@ -212,8 +228,27 @@ class OrderedImportIT {
             assertThat(second.err()).doesNotContain(DISORDER);
             assertThat(storedIds()).isEqualTo(ids);
 
-            client.operations().skip(stored().get(700), "changes its content");
+            skipOnAllNodes(stored().get(700));
             assertThat(importFrom(source).err()).contains("event 701", "missing or different");
+        }
+    }
+
+    /// The events exceed the memory for reading ahead, and fill two parts.
+    @Test
+    void anImportChecksEachPartWhileItStoresTheNext() throws IOException {
+        try (FakeKurrentDb source = new FakeKurrentDb()) {
+            String data = '"' + "x".repeat(60_000) + '"';
+            List<UUID> ids =
+                    IntStream.range(0, 400)
+                            .mapToObj(i -> source.append(prefix + i / 10, "Happened", data))
+                            .toList();
+
+            assertThat(importFrom(source).out()).contains("400 new events", "400 of 400");
+            List<RecordedEvent> events = stored();
+            assertThat(events).map(RecordedEvent::id).isEqualTo(ids);
+
+            skipOnAllNodes(events.get(4));
+            assertThat(importFrom(source).err()).contains("event 5:", "missing or different");
         }
     }
 
