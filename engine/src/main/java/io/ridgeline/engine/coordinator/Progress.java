@@ -3,6 +3,7 @@ package io.ridgeline.engine.coordinator;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.LogPosition;
+import io.ridgeline.spi.transport.Lane;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -135,9 +136,9 @@ public final class Progress {
         return Math.max(acked, base);
     }
 
-    /// {@return whether a large transaction is in flight, and may still arrive}
-    boolean hasLargeInFlight() {
-        return !stalled && settled() < largeIndex && largeIndex < next;
+    /// {@return the lane on which a write cannot overtake the entries in flight}
+    Lane lane() {
+        return acked < largeIndex ? Lane.BULK : Lane.REPLICATION;
     }
 
     /// {@return whether an answer is awaited}

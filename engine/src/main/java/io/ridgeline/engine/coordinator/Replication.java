@@ -41,6 +41,9 @@ public final class Replication {
     /// are multiples of it, so that partitions share them.
     private static final long CONFIRM_NANOS = 5_000_000;
 
+    /// Entries are sent again at the first timeout if they take at most this fraction of a message.
+    private static final int RESENT_FRACTION = 16;
+
     private final ReplicaLog log;
     private final Promises promises;
     private final ReplicaSet replicas;
@@ -421,7 +424,7 @@ public final class Replication {
         if (entries.getLast().lengthBytes() > limits.replicateBytesMax()) {
             progress.largeIndex = entries.getLast().index();
         }
-        return progress.acked < progress.largeIndex ? Lane.BULK : Lane.REPLICATION;
+        return progress.lane();
     }
 
     /// Tells a lagging replica where the log ends, so that it asks for the entries that it lacks.
@@ -520,7 +523,7 @@ public final class Replication {
             }
             progress.resendNanos = Math.min(2 * progress.resendNanos, timings.resendMaxNanos());
             progress.stalled |= progress.resendNanos == timings.resendMaxNanos();
-            if (progress.hasLargeInFlight()) {
+            if (hasMuchInFlight(progress)) {
                 probeBehindEntries(progress);
                 continue;
             }
@@ -539,24 +542,29 @@ public final class Replication {
         return progress.acked == 0 ? firstIndexOfEpoch : progress.acked + 1;
     }
 
-    /// {@return whether a large entry is on its way to a replica}
-    public boolean hasLargeInFlight() {
+    /// {@return whether a replica may need long for the entries that are on their way to it}
+    public boolean hasMuchInFlight() {
         for (Progress progress : byNode.values()) {
-            if (progress.hasLargeInFlight() && detector.isInContact(progress.node)) {
+            if (hasMuchInFlight(progress) && detector.isInContact(progress.node)) {
                 return true;
             }
         }
         return false;
     }
 
-    /// A large entry may just be slow, and copies would queue up behind it and delay later writes
-    /// (H7). An empty write on the same lane shows whether it was lost: the replica then finds a
-    /// gap, and asks for a page.
+    private boolean hasMuchInFlight(Progress progress) {
+        return !progress.stalled
+                && progress.bytesInFlight() > limits.replicateBytesMax() / RESENT_FRACTION;
+    }
+
+    /// Large or many entries may just be slow, and copies would queue up behind them and delay
+    /// later writes (H7). An empty write on the same lane shows whether they were lost: the replica
+    /// then finds a gap, and asks for a page.
     private void probeBehindEntries(Progress progress) {
         LogPosition lastSent = log.positionAt(progress.next - 1);
         context.send(
                 progress.node,
-                Lane.BULK,
+                progress.lane(),
                 new ReplicateWrite(promises.header(), lastSent, log.watermark(), List.of()));
         armResend(progress);
     }

@@ -255,8 +255,8 @@ public final class PeerSet implements FailureDetector {
     private void sendDigestsAtRest() {
         movedBefore.keySet().removeAll(moved.keySet());
         for (PartitionReplica replica : new TreeMap<>(movedBefore).values()) {
-            if (replica.isSendingLargeEntry()) {
-                // The digest would overtake the entry, and make the follower ask for a copy.
+            if (replica.isSendingMuch()) {
+                // The digest would overtake the entries, and make the follower ask for copies.
                 moved.put(replica.partition(), replica);
             } else if (replica.isCoordinating()) {
                 sendDigest(replica);

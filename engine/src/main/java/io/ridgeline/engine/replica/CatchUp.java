@@ -5,6 +5,7 @@ import io.ridgeline.engine.log.ReplicaLog;
 import io.ridgeline.engine.message.Sync.PartitionSyncRequest;
 import io.ridgeline.engine.message.Sync.PartitionSyncResponse;
 import io.ridgeline.engine.message.SyncPurpose;
+import io.ridgeline.engine.settings.Timings;
 import io.ridgeline.spi.Incarnation;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.storage.LogPosition;
@@ -37,6 +38,13 @@ final class CatchUp {
     private boolean waitsForSync;
     private long retryAt = Long.MAX_VALUE;
     private long retryNanos;
+
+    /// The time of the first request for the present page; the largest number before it.
+    private long firstRequestAt = Long.MAX_VALUE;
+
+    /// The time that the last page has taken. Each repeated request costs another page, so a fixed
+    /// timeout would fill a slow link with copies (H7).
+    private long pageNanos;
 
     /// The time before which the rate limit allows no request.
     private long pausedUntil = Long.MIN_VALUE;
@@ -79,10 +87,17 @@ final class CatchUp {
         NodeId from = sources.getFirst();
         source = from;
         waitsForSync = false;
-        retryNanos = context.timings().resendNanos();
+        beginPage();
         context.record(
                 new EngineEvent.CatchUpStarted(context.partition(), from, log.lastIndex() + 1));
         request(log.last());
+    }
+
+    private void beginPage() {
+        Timings timings = context.timings();
+        retryNanos =
+                Math.max(timings.resendNanos(), Math.min(2 * pageNanos, timings.resendMaxNanos()));
+        firstRequestAt = Long.MAX_VALUE;
     }
 
     /// Asks at once, and ignores the rate limit until this log has caught up.
@@ -114,6 +129,7 @@ final class CatchUp {
         retryAt = context.now() + retryNanos;
         context.wakeBy(retryAt);
         lastRequestAt = context.now();
+        firstRequestAt = Math.min(firstRequestAt, lastRequestAt);
         context.send(
                 from,
                 Lane.CONTROL,
@@ -144,7 +160,8 @@ final class CatchUp {
 
     /// A page was applied to the log.
     void onApplied(PartitionSyncResponse page) {
-        retryNanos = context.timings().resendNanos();
+        pageNanos = context.now() - Math.min(firstRequestAt, context.now());
+        beginPage();
         if (backlogEnd == 0) {
             backlogEnd = page.sourceLast().index();
         }

@@ -665,10 +665,10 @@ public final class PartitionReplica {
         return role.role() == Role.COORDINATING;
     }
 
-    /// {@return whether it coordinates, and a large entry is on its way to another replica}
-    public boolean isSendingLargeEntry() {
+    /// {@return whether it coordinates, and many bytes are on their way to another replica}
+    public boolean isSendingMuch() {
         return role() instanceof Coordinator coordinator
-                && coordinator.replication().hasLargeInFlight();
+                && coordinator.replication().hasMuchInFlight();
     }
 
     /// {@return the coordinator, as far as is known}

@@ -24,6 +24,7 @@ public final class Scenarios {
         all.addAll(RetentionScenarios.all());
         all.addAll(HealthScenarios.all());
         all.addAll(ColdScenarios.all());
+        all.addAll(SlowLinkScenarios.all());
         all.addAll(RegressionScenarios.all());
         return all;
     }
