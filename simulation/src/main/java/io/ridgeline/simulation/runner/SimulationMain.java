@@ -47,6 +47,10 @@ public final class SimulationMain {
     /// {@return the exit code}
     static int run(String[] arguments, PrintStream out, PrintStream err)
             throws InterruptedException {
+        if (List.of(arguments).contains("--help")) {
+            out.print(Options.USAGE);
+            return 0;
+        }
         try {
             Options options = Options.parse(arguments);
             String name = options.mutant();
