@@ -46,12 +46,15 @@ public final class GroupCodec {
             list(report.parked(), out, GroupCodec::parked);
         }
         attempts(report.attempts(), out);
-        // Release 0.3 neither writes nor reads a profile.
-        if (report.activity().profile().hasRemaining()) {
+        // Release 0.3 neither writes nor reads a profile or a load.
+        Report.Load load = report.activity().load();
+        if (report.activity().profile().hasRemaining() || !load.equals(Report.Load.NONE)) {
             if (report.attempts().isEmpty()) {
                 out.varint(0);
             }
             out.sized(report.activity().profile().duplicate());
+            flag(load.isIdle(), out);
+            list(load.surplus(), out, (range, _) -> out.varint(range));
         }
     }
 
@@ -64,11 +67,16 @@ public final class GroupCodec {
                         in.u64(),
                         in.size(),
                         in.flag(),
-                        new Report.Activity(in.size(), in.size(), in.small(), in.size()),
+                        new Report.Activity(
+                                in.size(), in.size(), in.small(), in.size(), Report.Load.NONE),
                         list(in, GroupCodec::progress),
                         in.flag() ? list(in, GroupCodec::parked) : null,
                         attempts(in));
-        return in.remaining() == 0 ? report : report.withProfile(bytes(in));
+        if (in.remaining() == 0) {
+            return report;
+        }
+        ByteBuffer profile = bytes(in);
+        return report.with(new Report.Load(in.flag(), list(in, ByteReader::small)), profile);
     }
 
     private static void progress(Report.Progress progress, ByteWriter out) {

@@ -49,6 +49,11 @@ public record GroupSettings(
         return mode == Mode.BY_EVENT || mode == Mode.BY_EVENT_SINGLE;
     }
 
+    /// {@return whether idle members take over ranges of overloaded ones (G17)}
+    public boolean balancesLoad() {
+        return mode == Mode.BY_EVENT;
+    }
+
     /// {@return the number of hash ranges, which are the units of assignment}
     public int ranges() {
         return isShared() ? SHARED_RANGES : 1;

@@ -45,6 +45,10 @@ public record Report(
 
     /// {@return the same report with a profile in its activity}
     public Report withProfile(ByteBuffer profile) {
+        return with(activity.load, profile);
+    }
+
+    Report with(Load load, ByteBuffer profile) {
         return new Report(
                 session,
                 term,
@@ -57,6 +61,7 @@ public record Report(
                         activity.failures,
                         activity.eventsInFlight,
                         activity.busyNanos,
+                        load,
                         profile),
                 ranges,
                 parked,
@@ -71,18 +76,32 @@ public record Report(
     /// @param member the name for operators
     public record Session(String group, long groupId, long id, long previous, String member) {}
 
-    /// The work of a member, for operators.
+    /// The work of a member.
     ///
     /// @param busyNanos the age of its oldest unanswered batch
     /// @param profile further facts, which the engine passes on without reading them
     public record Activity(
-            long handled, long failures, int eventsInFlight, long busyNanos, ByteBuffer profile) {
-        public static final Activity NONE = new Activity(0, 0, 0, 0);
+            long handled,
+            long failures,
+            int eventsInFlight,
+            long busyNanos,
+            Load load,
+            ByteBuffer profile) {
+        public static final Activity NONE = new Activity(0, 0, 0, 0, Load.NONE);
 
         /// An activity without a profile.
-        public Activity(long handled, long failures, int eventsInFlight, long busyNanos) {
-            this(handled, failures, eventsInFlight, busyNanos, ByteBuffer.allocate(0));
+        public Activity(
+                long handled, long failures, int eventsInFlight, long busyNanos, Load load) {
+            this(handled, failures, eventsInFlight, busyNanos, load, ByteBuffer.allocate(0));
         }
+    }
+
+    /// The facts by which the leader balances a work queue (G17).
+    ///
+    /// @param isIdle whether the member could take more events than it has
+    /// @param surplus ranges that idle members should take over
+    public record Load(boolean isIdle, List<Integer> surplus) {
+        public static final Load NONE = new Load(false, List.of());
     }
 
     /// The progress in a range.

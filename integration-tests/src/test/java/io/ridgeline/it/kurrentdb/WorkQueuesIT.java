@@ -175,6 +175,26 @@ class WorkQueuesIT {
     }
 
     @Test
+    void anIdleConsumerTakesTheEventsThatWaitBehindALongJob() {
+        kurrent.createToStream("jobs", "work", options(NamedConsumerStrategy.ROUND_ROBIN)).join();
+        Consumer busy = new Consumer("jobs", 1, (_, _) -> {});
+        Consumer idle = new Consumer("jobs", 1, PersistentSubscription::ack);
+        until(() ->
+                assertThat(status("jobs").members())
+                        .map(GroupStatus.Member::share)
+                        .containsExactly(0.5, 0.5));
+
+        Position write = append("jobs", 8);
+
+        until(() -> assertThat(idle.seen).hasSize(7).doesNotHaveDuplicates());
+        assertThat(busy.seen).hasSize(1).doesNotContainAnyElementsOf(idle.seen);
+        busy.subscription.ack(busy.events.values().iterator());
+        await("jobs", write);
+        busy.subscription.stop();
+        idle.leave("jobs");
+    }
+
+    @Test
     void aParkedEventBlocksOnlyItsOwnWriteAndIsReplayedAlone() {
         Position bad = append("parking", 3);
         kurrent.createToStream(

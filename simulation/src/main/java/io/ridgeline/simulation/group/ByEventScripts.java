@@ -1,7 +1,9 @@
 package io.ridgeline.simulation.group;
 
+import io.ridgeline.engine.group.Assignment;
 import io.ridgeline.engine.group.GroupSettings;
 import io.ridgeline.engine.group.GroupSettings.Mode;
+import io.ridgeline.engine.group.leader.Group;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,6 +45,77 @@ public final class ByEventScripts extends ScriptedGroup {
                 "eight members are seven times as fast as one",
                 256 / 7.0,
                 () -> application.handled == 256);
+    }
+
+    /// One of four members is twenty times as slow as the others.
+    public void helpSlowMember() {
+        helpSlowMember(1);
+    }
+
+    /// The same, and the slow member has an event of each of its ranges in flight.
+    public void helpSlowMemberWithLargeBuffer() {
+        helpSlowMember(50);
+    }
+
+    private void helpSlowMember(int places) {
+        Application application = queue(Mode.BY_EVENT);
+        application.nanos = _ -> 10 * MILLI;
+        groups.addMember(application, 0, places, 1).slowDown(20 * places);
+        for (int node = 0; node < 3; node++) {
+            groups.addMember(application, node, 1, 1);
+        }
+        run(2);
+        produce(1_000);
+        // The slow member would need 50 s for its share.
+        await("idle members help a slow one", 30, () -> application.handled == 1_000);
+        awaitEverything();
+        require(
+                application.attempts == 1_000,
+                "a range moves without repeats",
+                application.attempts);
+    }
+
+    /// A member with one place works on one event for ten minutes.
+    public void passLongJob() {
+        Application application = queue(Mode.BY_EVENT);
+        application.nanos = events -> events.getFirst().version() == 0 ? 600 * SECOND : MILLI;
+        groups.addMember(application, 1, 1, 1);
+        groups.addMember(application, 2, 1, 1);
+        run(2);
+        produce(20);
+        await(
+                "other members take the events behind a long job",
+                15,
+                () -> application.handled == 19);
+    }
+
+    /// Two members get bursts of less than a second, and then a backlog that keeps both busy.
+    public void keepEvenShares() {
+        Application application = queue(Mode.BY_EVENT);
+        application.nanos = _ -> 50 * MILLI;
+        groups.addMember(application, 1, 1, 1);
+        groups.addMember(application, 2, 1, 1).slowDown(3);
+        run(2);
+        long generation = newestGeneration();
+        for (int burst = 0; burst < 10; burst++) {
+            produce(8);
+            run(1);
+        }
+        produce(256);
+        run(5);
+        require(
+                newestGeneration() == generation,
+                "no range moves without an overload and an idle member",
+                newestGeneration());
+    }
+
+    private long newestGeneration() {
+        Group group = stored();
+        return group.members().stream()
+                .flatMap(member -> group.rangesOf(member).stream())
+                .mapToLong(Assignment.Range::generation)
+                .max()
+                .orElseThrow();
     }
 
     /// Events wait, fail and are parked in the middle of a stream, and are then retried or skipped.

@@ -130,7 +130,24 @@ final class SimLeader implements GroupLeader.Host {
     }
 
     void onReport(int from, Report report) {
-        submit(own -> own.onReport(new NodeId("n" + from), report, now()));
+        submit(own -> {
+            long revoked = revokedSurplus(own, report);
+            own.onReport(new NodeId("n" + from), report, now());
+            if (revokedSurplus(own, report) > revoked) {
+                groups.coverage().count("group.shifts");
+            }
+        });
+    }
+
+    private static long revokedSurplus(GroupLeader own, Report report) {
+        List<Integer> surplus = report.activity().load().surplus();
+        Group group = own.groups().get(report.session().group());
+        return surplus.isEmpty() || group == null
+                ? 0
+                : group.members().stream()
+                        .flatMap(member -> group.rangesOf(member).stream())
+                        .filter(range -> range.isRevoked() && surplus.contains(range.index()))
+                        .count();
     }
 
     /// Passes an input in the next turn, unless the term ends before.

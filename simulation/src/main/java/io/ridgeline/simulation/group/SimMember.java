@@ -24,6 +24,7 @@ final class SimMember {
     private long frozenUntil;
     private int node;
     private int running;
+    private int slowness = 1;
     private double share;
     private boolean isClosing;
     private boolean isDead;
@@ -113,6 +114,11 @@ final class SimMember {
         frozenUntil = queue.now() + nanos;
     }
 
+    /// Makes its handlers take several times as long.
+    void slowDown(int factor) {
+        slowness = factor;
+    }
+
     /// Gives its next answer an earlier generation.
     void confuse() {
         isConfused = true;
@@ -172,7 +178,7 @@ final class SimMember {
             if (!isClosing) {
                 running++;
                 queue.after(
-                        application.nanos.applyAsLong(events),
+                        slowness * application.nanos.applyAsLong(events),
                         () -> run(() -> handle(call, batch, events)));
             }
         });

@@ -114,6 +114,22 @@ final class GroupScenarios {
                         ByEventScripts::changeAffinityWithOpenEvent,
                         "QUEUE_AFFINITY_REWINDS"),
                 byEvent(
+                        "G17: one member is slow",
+                        ByEventScripts::helpSlowMember,
+                        "QUEUE_KEEPS_SHIFTED_QUOTAS"),
+                byEvent(
+                        "G17: a slow member has a large buffer",
+                        ByEventScripts::helpSlowMemberWithLargeBuffer,
+                        "QUEUE_OFFERS_BUSY_RANGES"),
+                byEvent(
+                        "G17: one job takes long",
+                        ByEventScripts::passLongJob,
+                        "QUEUE_OFFERS_DRAINED_RANGES"),
+                byEvent(
+                        "G17: short bursts, and no idle member",
+                        ByEventScripts::keepEvenShares,
+                        "QUEUE_AWAITS_OVERLOAD"),
+                byEvent(
                         "G16: the leader fails after a parking",
                         ByEventScripts::loseLeaderAfterParking,
                         "QUEUE_STORES_BEFORE_CONFIRMING"),

@@ -80,6 +80,7 @@ class GroupSimulation {
                         "group.storedEvent.RETRYING",
                         "group.storedEvent.SKIPPING",
                         "group.affinityChanges",
+                        "group.shifts",
                         "group.ended.SILENT",
                         "group.ended.REMOVED",
                         "group.ended.NO_LEADER",

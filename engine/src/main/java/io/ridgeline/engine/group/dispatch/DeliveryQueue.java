@@ -4,6 +4,7 @@ import io.ridgeline.engine.group.GroupSettings;
 import io.ridgeline.spi.event.StreamKey;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -16,6 +17,7 @@ import java.util.SequencedMap;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The events of a member that wait or are in flight. A stream is in at most one batch at a time,
@@ -68,6 +70,9 @@ final class DeliveryQueue {
     /// The number of [#delayed] events that keep their place.
     private int keptPlaces;
 
+    /// The highest id of a batch that was answered.
+    private long lastAnswered;
+
     private long bytes;
     private long catchUpBytes;
 
@@ -113,8 +118,7 @@ final class DeliveryQueue {
             isBlocked = false;
         }
         putBackDue(nowNanos);
-        boolean isFull = inFlight.size() + keptPlaces >= batchesMax;
-        if (isBlocked || isFull || waiting.isEmpty() || isolated() != null) {
+        if (isBlocked || freePlaces() <= 0 || waiting.isEmpty() || isolated() != null) {
             return List.of();
         }
         // A few events are spread over all free threads of the member.
@@ -131,6 +135,29 @@ final class DeliveryQueue {
             }
         }
         return events;
+    }
+
+    /// {@return the number of further batches that the member takes}
+    int freePlaces() {
+        return batchesMax - inFlight.size() - keptPlaces;
+    }
+
+    /// {@return the events of a group by event that only wait for a free place}
+    Stream<PendingEvent> sendable() {
+        return waiting.stream().filter(event -> !event.range.isRevoked);
+    }
+
+    /// {@return the ranges with an event that waits for its next attempt, or whose batch a later
+    /// one has overtaken}
+    BitSet laggingRanges() {
+        BitSet lagging = new BitSet();
+        delayed.forEach(each -> lagging.set(each.event.range.index));
+        inFlight.forEach((id, batch) -> {
+            if (id < lastAnswered) {
+                batch.events().forEach(event -> lagging.set(event.range.index));
+            }
+        });
+        return lagging;
     }
 
     private void putBackDue(long nowNanos) {
@@ -197,6 +224,7 @@ final class DeliveryQueue {
     /// Ends a batch. The caller puts back or forgets each of its events.
     void onAnswered(long id) {
         InFlight batch = Objects.requireNonNull(inFlight.remove(id));
+        lastAnswered = Math.max(lastAnswered, id);
         if (batchesMax > 1) {
             batch.events().forEach(event -> busy.remove(event.stream));
         }

@@ -37,6 +37,7 @@ final class MemberRanges implements DeliveryQueue.Owner {
     private final boolean storesPosition;
     private final @Nullable OwnedRange[] ranges;
     private final DeliveryQueue queue;
+    private final OverloadDetector overload;
     private final Parking parking;
     private final RangeReaders readers;
     private GroupSettings settings;
@@ -59,6 +60,7 @@ final class MemberRanges implements DeliveryQueue.Owner {
         storesPosition = options.storesPosition();
         ranges = new OwnedRange[settings.ranges()];
         queue = new DeliveryQueue(this, settings, options.batches());
+        overload = new OverloadDetector(queue);
         // A member's own position also overrides the start of the group.
         Dispatcher.Feeds feeds =
                 (after, streams) ->
@@ -106,7 +108,11 @@ final class MemberRanges implements DeliveryQueue.Owner {
 
     Report.Activity activity(long nowNanos) {
         return new Report.Activity(
-                handled, failures, queue.eventsInFlight(), queue.busyNanos(nowNanos));
+                handled,
+                failures,
+                queue.eventsInFlight(),
+                queue.busyNanos(nowNanos),
+                settings.balancesLoad() ? overload.load(nowNanos) : Report.Load.NONE);
     }
 
     Dispatcher.Share share() {
@@ -179,6 +185,9 @@ final class MemberRanges implements DeliveryQueue.Owner {
     }
 
     private void revoke(OwnedRange range) {
+        if (!range.isRevoked) {
+            overload.onRevoked();
+        }
         range.moveTo(null);
         range.isRevoked = true;
         range.awaitsPosition = false;
@@ -242,7 +251,7 @@ final class MemberRanges implements DeliveryQueue.Owner {
             List<PendingEvent> events =
                     queue.send(lastBatch + 1, generation, batchEvents, nowNanos);
             if (events.isEmpty()) {
-                return;
+                break;
             }
             List<byte[]> payloads = new ArrayList<>(events.size());
             events.forEach(event -> payloads.add(event.payload));
@@ -254,6 +263,9 @@ final class MemberRanges implements DeliveryQueue.Owner {
                             first.range.attempts.failuresOf(first.ordinal) + 1,
                             replayUntil(first),
                             payloads));
+        }
+        if (settings.balancesLoad()) {
+            overload.onSent(nowNanos);
         }
     }
 

@@ -49,6 +49,7 @@ public final class Group {
     private final long id;
     private final ParkedStreams parked = new ParkedStreams();
     private final ParkedEvents parkedEvents = new ParkedEvents();
+    private final RangeAssignor assignor = new RangeAssignor();
     final List<HashRange> ranges;
 
     /// By session, the oldest first.
@@ -315,6 +316,7 @@ public final class Group {
             rewind(checkpoint());
         }
         settings = changed;
+        assignor.forgetShifts();
         revise();
     }
 
@@ -409,6 +411,33 @@ public final class Group {
         }
     }
 
+    /// Spreads ranges of an overloaded member over the idle ones (G17).
+    ///
+    /// @param surplus the indexes of ranges that it holds in the present revision
+    void relieve(MemberState overloaded, List<Integer> surplus) {
+        if (surplus.isEmpty()) {
+            return;
+        }
+        List<MemberState> idle = members.values().stream().filter(each -> each.isIdle).toList();
+        List<HashRange> offered =
+                surplus.stream()
+                        .filter(index -> index < ranges.size())
+                        .map(ranges::get)
+                        .filter(range ->
+                                range.owner == overloaded.session
+                                        && range.hold == HashRange.Hold.HELD)
+                        .toList();
+        if (idle.isEmpty() || offered.isEmpty()) {
+            return;
+        }
+        for (int i = 0; i < offered.size(); i++) {
+            MemberState helper = idle.get(i % idle.size());
+            helper.isIdle = false;
+            assignor.shift(offered.get(i), helper.session);
+        }
+        revise();
+    }
+
     /// Begins a revision, and reassigns ranges if necessary.
     void revise() {
         revise(nextRevision());
@@ -420,7 +449,7 @@ public final class Group {
         replays = Replays.areOver(this) ? ReplayMarks.NONE : replays;
         boolean runs = pauseReason.isEmpty() && !isStopped();
         int workingMax = settings.mode() == GroupSettings.Mode.BY_EVENT_SINGLE ? 1 : members.size();
-        RangeAssignor.assign(
+        assignor.assign(
                 ranges, members.keySet().stream().limit(runs ? workingMax : 0).toList(), revision);
         context.onRevised(this);
     }

@@ -202,6 +202,7 @@ public final class GroupLeader {
         member.sentAtNanos = report.sentAtNanos();
         member.revision = report.revision();
         member.activity = report.activity();
+        member.isIdle = report.activity().load().isIdle();
         member.expiresAtNanos = nowNanos + GroupTimings.SESSION_NANOS;
         long room = report.parked() == null ? 0 : roomToPark(group);
         if (new ProgressUpdate(group, report, room, host.parkedBytesMax()).apply()) {
@@ -209,6 +210,8 @@ public final class GroupLeader {
         }
         if (report.isLeaving()) {
             group.remove(member.session);
+        } else if (report.revision() == group.revision) {
+            group.relieve(member, report.activity().load().surplus());
         }
     }
 

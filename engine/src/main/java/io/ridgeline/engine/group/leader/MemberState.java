@@ -18,6 +18,9 @@ public final class MemberState {
     @Nullable NodeId node;
     Report.Activity activity = Report.Activity.NONE;
 
+    /// Whether it was idle at its last report, and has not been promised ranges since.
+    boolean isIdle;
+
     MemberState(long session, String name) {
         this.session = session;
         this.name = name;
