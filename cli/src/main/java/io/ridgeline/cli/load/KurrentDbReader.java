@@ -126,10 +126,8 @@ final class KurrentDbReader implements AutoCloseable {
             List<RecordedEvent> found = events(next);
             boolean hasMore =
                     found.size() > PAGE_EVENTS && found.getLast().getPosition().compareTo(end) <= 0;
-            next =
-                    hasMore
-                            ? read(ReadAllOptions.get().fromPosition(found.getLast().getPosition()))
-                            : null;
+            boolean isLarge = bytesOf(found) > AHEAD_BYTES_MAX / 2;
+            next = hasMore && !isLarge ? readFrom(found.getLast()) : null;
             Page page =
                     lookUp(
                             found.stream()
@@ -141,7 +139,26 @@ final class KurrentDbReader implements AutoCloseable {
                 room.acquire(page.bytes());
                 pages.add(page);
             }
+            if (hasMore && isLarge) {
+                // Waits until the caller has taken all pages, since the next may be as large.
+                room.acquire(AHEAD_BYTES_MAX);
+                room.release(AHEAD_BYTES_MAX);
+                next = readFrom(found.getLast());
+            }
         }
+    }
+
+    private static long bytesOf(List<RecordedEvent> events) {
+        return events.stream()
+                .mapToLong(event ->
+                        (long) EVENT_BYTES
+                                + event.getEventData().length
+                                + event.getUserMetadata().length)
+                .sum();
+    }
+
+    private CompletableFuture<ReadResult> readFrom(RecordedEvent first) {
+        return read(ReadAllOptions.get().fromPosition(first.getPosition()));
     }
 
     private CompletableFuture<ReadResult> read(ReadAllOptions start) {
@@ -165,12 +182,10 @@ final class KurrentDbReader implements AutoCloseable {
                                         event.getStreamId(), this::firstRevision))
                         .toList();
         List<Found> found = new ArrayList<>(events.size());
-        long bytes = 0;
         for (RecordedEvent event : events) {
             found.add(new Found(event, await(lookups.get(found.size()))));
-            bytes += EVENT_BYTES + event.getEventData().length + event.getUserMetadata().length;
         }
-        return new Page(found, (int) Math.min(bytes, AHEAD_BYTES_MAX), false);
+        return new Page(found, (int) Math.min(bytesOf(events), AHEAD_BYTES_MAX), false);
     }
 
     private CompletableFuture<Long> firstRevision(String stream) {

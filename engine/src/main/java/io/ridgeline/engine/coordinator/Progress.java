@@ -136,7 +136,7 @@ public final class Progress {
         return Math.max(acked, base);
     }
 
-    /// {@return the lane on which a write cannot overtake the entries in flight}
+    /// {@return the lane for the next write: that of a large entry until it is acknowledged}
     Lane lane() {
         return acked < largeIndex ? Lane.BULK : Lane.REPLICATION;
     }

@@ -295,7 +295,7 @@ public final class Replication {
             progress.goTo(end + 1);
             progress.probing = false;
             setLevel(progress, true);
-            progress.resendNanos = timings.resendNanos();
+            // The back-off goes on until it acknowledges, since its disk may be full.
             armResend(progress);
         } else if (log.lastIndex() - end > limits.windowEntriesMax()) {
             setLevel(progress, false);

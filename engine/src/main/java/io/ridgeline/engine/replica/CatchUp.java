@@ -87,6 +87,10 @@ final class CatchUp {
         NodeId from = sources.getFirst();
         source = from;
         waitsForSync = false;
+        if (context.now() - lastRequestAt > 2 * context.timings().resendMaxNanos()) {
+            // The link may have recovered since.
+            pageNanos = 0;
+        }
         beginPage();
         context.record(
                 new EngineEvent.CatchUpStarted(context.partition(), from, log.lastIndex() + 1));

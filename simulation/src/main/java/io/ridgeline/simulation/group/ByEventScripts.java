@@ -109,6 +109,30 @@ public final class ByEventScripts extends ScriptedGroup {
                 newestGeneration());
     }
 
+    /// One member works through a backlog, and the handler of the other one always fails.
+    public void spareFailingMember() {
+        Application application = queue(Mode.BY_EVENT);
+        application.nanos = _ -> 50 * MILLI;
+        groups.addMember(application, 1, 1, 1);
+        groups.addMember(application, 2, 100, 1).breakHandlers();
+        run(2);
+        produce(256);
+        await("a failing member gets no further ranges", 10, () -> application.handled == 128);
+    }
+
+    /// The events in flight fill the queue of a slow member, which has places for more.
+    public void helpMemberWithFullQueue() {
+        Application application = queue(Mode.BY_EVENT);
+        application.nanos = _ -> MILLI;
+        groups.limitMemory();
+        groups.addMember(application, 1, 1_000, 1).slowDown(5_000);
+        groups.addMember(application, 2, 10, 1);
+        run(2);
+        produce(6_000);
+        // The slow member would need 45 s for its share.
+        await("idle members help one whose queue is full", 30, () -> application.handled == 6_000);
+    }
+
     private long newestGeneration() {
         Group group = stored();
         return group.members().stream()

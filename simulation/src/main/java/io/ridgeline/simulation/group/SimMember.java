@@ -25,6 +25,7 @@ final class SimMember {
     private int node;
     private int running;
     private int slowness = 1;
+    private boolean isBroken;
     private double share;
     private boolean isClosing;
     private boolean isDead;
@@ -117,6 +118,11 @@ final class SimMember {
     /// Makes its handlers take several times as long.
     void slowDown(int factor) {
         slowness = factor;
+    }
+
+    /// Makes its handlers fail for every event.
+    void breakHandlers() {
+        isBroken = true;
     }
 
     /// Gives its next answer an earlier generation.
@@ -215,7 +221,7 @@ final class SimMember {
     /// {@return the error; null if the event was handled}
     private @Nullable String handle(Delivered event, long generation) {
         application.attempts++;
-        if (application.fails.test(event)) {
+        if (isBroken || application.fails.test(event)) {
             return "failed";
         }
         if (application.storesPosition) {

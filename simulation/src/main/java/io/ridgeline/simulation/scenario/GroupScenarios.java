@@ -130,6 +130,14 @@ final class GroupScenarios {
                         ByEventScripts::keepEvenShares,
                         "QUEUE_AWAITS_OVERLOAD"),
                 byEvent(
+                        "G17: one member fails",
+                        ByEventScripts::spareFailingMember,
+                        "QUEUE_SPARES_FAILING_MEMBER"),
+                byEvent(
+                        "G17: a slow member has more places than memory",
+                        ByEventScripts::helpMemberWithFullQueue,
+                        "QUEUE_COUNTS_UNREAD"),
+                byEvent(
                         "G16: the leader fails after a parking",
                         ByEventScripts::loseLeaderAfterParking,
                         "QUEUE_STORES_BEFORE_CONFIRMING"),

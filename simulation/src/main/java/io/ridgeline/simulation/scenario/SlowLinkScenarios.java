@@ -4,6 +4,7 @@ import static io.ridgeline.simulation.scenario.ScenarioDriver.require;
 
 import io.ridgeline.engine.message.FromCoordinator.ReplicateWrite;
 import io.ridgeline.engine.message.Sync.PartitionSyncResponse;
+import io.ridgeline.engine.state.PartitionStatus.Degradation;
 import io.ridgeline.simulation.checker.Operation;
 import io.ridgeline.simulation.cluster.SimNode;
 import io.ridgeline.simulation.plan.SyncMode;
@@ -15,7 +16,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 
-/// Schedules in which a link delivers everything, but later than the first timeout (H7).
+/// Schedules in which much data is not acknowledged before the first timeout, although none is lost
+/// (H7).
 final class SlowLinkScenarios {
     private static final long SLOW_NANOS = 500_000_000;
 
@@ -32,7 +34,12 @@ final class SlowLinkScenarios {
                         "H7: pages are on a slow link",
                         List.of("PAGE_TIMEOUT_ADAPTS"),
                         new Scenario.Setup(3, 0, SyncMode.BLOCKING, true),
-                        SlowLinkScenarios::slowPages));
+                        SlowLinkScenarios::slowPages),
+                new Scenario(
+                        "H7: a full disk refuses many entries",
+                        List.of("PAGE_KEEPS_BACKOFF"),
+                        new Scenario.Setup(3),
+                        SlowLinkScenarios::fullFollower));
     }
 
     private static void slowWrites(ScenarioDriver driver) {
@@ -60,6 +67,30 @@ final class SlowLinkScenarios {
         }
         driver.await("all entries on the slow replica", 5, () -> driver.watermark(c) >= end);
         require(sent.size() == 20, "a slow link carries each entry once", "the indexes " + sent);
+    }
+
+    /// Each empty write makes the follower ask for a page, which it cannot store either.
+    private static void fullFollower(ScenarioDriver driver) {
+        SimNode a = driver.startUpgraded();
+        SimNode c = driver.otherThan(a);
+        driver.run(1);
+        c.storage().setFull(true);
+        for (int i = 0; i < 3; i++) {
+            driver.append(a, largeAppend(driver, i));
+        }
+        require(
+                driver.tryAwait(
+                        10,
+                        () ->
+                                driver.status(a).replicas().stream()
+                                        .anyMatch(each -> each.degraded() == Degradation.STALLED)),
+                "a replica that acknowledges nothing counts as stalled",
+                driver.status(a).toString());
+        c.storage().setFull(false);
+        driver.await(
+                "the entries on that replica",
+                10,
+                () -> driver.watermark(c) == driver.watermark(a));
     }
 
     private static Operation largeAppend(ScenarioDriver driver, int number) {

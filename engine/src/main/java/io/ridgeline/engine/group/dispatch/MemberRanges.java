@@ -60,7 +60,6 @@ final class MemberRanges implements DeliveryQueue.Owner {
         storesPosition = options.storesPosition();
         ranges = new OwnedRange[settings.ranges()];
         queue = new DeliveryQueue(this, settings, options.batches());
-        overload = new OverloadDetector(queue);
         // A member's own position also overrides the start of the group.
         Dispatcher.Feeds feeds =
                 (after, streams) ->
@@ -77,6 +76,7 @@ final class MemberRanges implements DeliveryQueue.Owner {
                         : new Backlogs(queue, feeds, hasRoomForRetries);
         readers =
                 new RangeReaders(() -> this.settings, ranges, queue, parking, feeds, this::hasRoom);
+        overload = new OverloadDetector(queue, readers::hasMore);
     }
 
     private boolean hasRoom() {
@@ -316,6 +316,7 @@ final class MemberRanges implements DeliveryQueue.Owner {
             boolean parks,
             long nowNanos) {
         queue.onAnswered(id);
+        overload.onAnswer(error != null);
         events.subList(0, count).forEach(this::pass);
         handled += count;
         if (count < events.size()) {
