@@ -244,6 +244,10 @@ class LifecycleIT {
                         .isFalse();
                 starting.terminate();
                 Outcome outcome = starting.await(Duration.ofSeconds(30));
+                if (outcome.out().contains("at java.lang.System.initPhase")) {
+                    // The signal can break the JVM's own start, before any code of the node runs.
+                    continue;
+                }
                 assertThat(outcome.exit()).as("%s", outcome).isIn(0, 128 + 15);
                 assertThat(outcome.err()).doesNotContain("\tat ", "ERROR");
             }
