@@ -37,32 +37,30 @@ public final class UnreadResponse {
     /// Notes that the client has not read all responses.
     ///
     /// @param unreadBytes the bytes that were sent since the client last had read everything
-    public void onUnread(long unreadBytes) {
-        long more;
-        synchronized (this) {
-            more = weight * unreadBytes - bytes;
-            if (ended || more <= 0) {
-                return;
-            }
-            if (bytes == 0) {
-                sinceNanos = System.nanoTime();
-            }
-            bytes += more;
+    public synchronized void onUnread(long unreadBytes) {
+        long more = weight * unreadBytes - bytes;
+        if (ended || more <= 0) {
+            return;
         }
+        if (bytes == 0) {
+            sinceNanos = System.nanoTime();
+        }
+        bytes += more;
         responses.add(this, more);
     }
 
     /// Notes that the client has read almost everything.
     public void onRead() {
-        long read;
         synchronized (this) {
-            read = bytes;
+            fast = bytes == 0 || System.nanoTime() - sinceNanos < FAST_READ_NANOS;
+            if (bytes == 0) {
+                return;
+            }
+            responses.remove(this, bytes);
             bytes = 0;
-            fast = read == 0 || System.nanoTime() - sinceNanos < FAST_READ_NANOS;
         }
-        if (read > 0) {
-            responses.remove(this, read);
-        }
+        // This runs the actions of other calls, so it must not hold the lock.
+        responses.wakeWaiting();
     }
 
     /// Notes that the call has ended, and that none of its responses are left in memory.

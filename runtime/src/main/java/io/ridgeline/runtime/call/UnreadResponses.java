@@ -101,14 +101,11 @@ public final class UnreadResponses {
     void remove(UnreadResponse response, long bytes) {
         unread.remove(response);
         memory.release(bytes);
-        if (!waiting.isEmpty()) {
-            wakeWaiting();
-        }
     }
 
     /// Wakes waiting calls while there is memory, the newest first. During a long shortage, new
     /// calls are then served at once, and do not wait behind hundreds whose clients do not read.
-    private void wakeWaiting() {
+    void wakeWaiting() {
         for (UnreadResponse next = waiting.peekFirst();
                 next != null && hasRoomFor(next);
                 next = waiting.peekFirst()) {
