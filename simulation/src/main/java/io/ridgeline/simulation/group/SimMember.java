@@ -120,7 +120,7 @@ final class SimMember {
         slowness = factor;
     }
 
-    /// Makes its handlers fail for every event.
+    /// Makes the handlers of this member fail on all events.
     void breakHandlers() {
         isBroken = true;
     }

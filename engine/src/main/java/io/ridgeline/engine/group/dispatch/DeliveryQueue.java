@@ -286,6 +286,13 @@ final class DeliveryQueue {
         inFlight.values().forEach(batch -> batch.events().forEach(action));
     }
 
+    /// {@return the indexes of the ranges that have an event in flight}
+    BitSet rangesInFlight() {
+        BitSet ranges = new BitSet();
+        forEachInFlight(event -> ranges.set(event.range.index));
+        return ranges;
+    }
+
     int eventsInFlight() {
         return inFlight.values().stream().mapToInt(batch -> batch.events().size()).sum();
     }

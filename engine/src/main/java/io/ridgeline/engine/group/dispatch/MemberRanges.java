@@ -359,8 +359,7 @@ final class MemberRanges implements DeliveryQueue.Owner {
         if (!isDraining) {
             return;
         }
-        BitSet busy = new BitSet();
-        queue.forEachInFlight(event -> busy.set(event.range.index));
+        BitSet busy = queue.rangesInFlight();
         isDraining = false;
         for (OwnedRange range :
                 owned().filter(each -> each.isRevoked && !each.isReleased).toList()) {

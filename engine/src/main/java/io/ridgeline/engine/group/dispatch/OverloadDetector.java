@@ -55,8 +55,7 @@ final class OverloadDetector {
     ///
     /// @return up to half of the ranges whose events wait, the oldest first
     private List<Integer> surplus() {
-        BitSet inFlight = new BitSet();
-        queue.forEachInFlight(event -> inFlight.set(event.range.index));
+        BitSet inFlight = queue.rangesInFlight();
         // The events in flight may fill the whole queue.
         Stream<Integer> unread =
                 hasUnread.getAsBoolean() ? inFlight.stream().boxed() : Stream.empty();
