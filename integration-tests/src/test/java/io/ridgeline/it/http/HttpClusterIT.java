@@ -14,7 +14,7 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.Function;
+import java.util.Set;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -42,28 +42,27 @@ class HttpClusterIT {
         }
     }
 
+    /// Repeats an append until its outcome is known, as the errors ask a client to. A forwarded one
+    /// times out after two seconds, which a large event can take beside other tests.
+    private static JsonNode append(Http node, String stream, String key, String body) {
+        return json(
+                Awaitility.await()
+                        .atMost(Duration.ofMinutes(1))
+                        .pollDelay(Duration.ZERO)
+                        .until(
+                                () -> node.with(body).header("Idempotency-Key", key).post(stream),
+                                response -> !Set.of(503, 504).contains(response.statusCode())),
+                201);
+    }
+
     private static void readsAtOtherNodesSeeEachWrite(List<Http> nodes) {
         for (int i = 0; i < 18; i++) {
             String stream = "/streams/order-" + i;
             String key = "key-" + i;
-            Function<Http, Response> post =
-                    node ->
-                            node.with("{'type':'" + key + "'}")
-                                    .header("Idempotency-Key", key)
-                                    .post(stream);
+            String body = "{'type':'" + key + "'}";
             Http writer = nodes.get(i % 3);
             Http reader = nodes.get((i + 1 + i / 9) % 3);
-            String id =
-                    json(
-                                    Awaitility.await()
-                                            .atMost(Duration.ofMinutes(1))
-                                            .pollDelay(Duration.ZERO)
-                                            .until(
-                                                    () -> post.apply(writer),
-                                                    response -> response.statusCode() < 500),
-                                    201)
-                            .at("/events/0")
-                            .asText();
+            String id = append(writer, stream, key, body).at("/events/0").asText();
 
             // Only the first read after a write can find a node that lags.
             JsonNode read =
@@ -75,7 +74,7 @@ class HttpClusterIT {
                                             "/events?direction=backward&limit=1")
                                     .get(i % 4));
             assertThat(read.findValuesAsText("type")).containsExactly(key);
-            assertThat(json(post.apply(reader), 201).get("duplicate").asBoolean()).isTrue();
+            assertThat(append(reader, stream, key, body).get("duplicate").asBoolean()).isTrue();
         }
         for (Http node : nodes) {
             assertThat(node.read("/events").get("events"))
@@ -119,8 +118,8 @@ class HttpClusterIT {
             throws IOException {
 
         for (int i = 0; i < 36; i++) {
-            survivor.append(
-                    "/streams/large-" + i, "{'type':'L','data':'" + "x".repeat(900_000) + "'}");
+            String body = "{'type':'L','data':'" + "x".repeat(900_000) + "'}";
+            append(survivor, "/streams/large-" + i, "large-" + i, body);
         }
         try (Socket socket = survivor.open("GET", "/events", "Accept: application/x-ndjson")) {
             Http.linesUntil(socket, "200 OK");
