@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// placed here stays, and a replica with a slow disk gets nothing (H13).
 ///
 /// If the partition is to leave this node, a replica that stays gets it soon (N6). So does a well
-/// replica if this node is sick (U7).
+/// replica if this node is sick (U7). Transfers that are not urgent start gradually (U12).
 public final class Failback {
     /// The time between two calls of [#handOverTo] that take effect, in timeouts of a transfer.
     private static final int HANDOVER_INTERVAL_TRANSFERS = 5;
@@ -29,10 +29,15 @@ public final class Failback {
     private final Replication replication;
     private final Transfer transfer;
     private final FailbackDelay delay;
+    private final TransferRamp ramp;
     private boolean isEpochConfirmed;
     private boolean followsPreference;
+    private boolean isStopPlanned;
     private long dueAt = Long.MAX_VALUE;
     private @Nullable NodeId candidate;
+
+    /// Whether the delay is over, and `dueAt` is a time that the ramp has granted.
+    private boolean isOnRamp;
 
     private long nextHandoverAt;
 
@@ -46,7 +51,8 @@ public final class Failback {
             FailureDetector detector,
             Replication replication,
             Transfer transfer,
-            FailbackDelay delay) {
+            FailbackDelay delay,
+            TransferRamp ramp) {
         this.log = log;
         this.replicas = log.replicas();
         this.context = context;
@@ -54,6 +60,7 @@ public final class Failback {
         this.replication = replication;
         this.transfer = transfer;
         this.delay = delay;
+        this.ramp = ramp;
         this.nextHandoverAt = context.now();
         this.nextEscapeAt = context.now();
     }
@@ -64,6 +71,13 @@ public final class Failback {
     public void begin(Reason reason) {
         isEpochConfirmed = true;
         followsPreference = reason != Reason.PLACED && context.timings().transferHoldNanos() > 0;
+        review();
+    }
+
+    /// The node will stop in a few seconds: any well replica gets the partition, without the delay.
+    public void onStopPlanned() {
+        isStopPlanned = true;
+        candidate = null;
         review();
     }
 
@@ -81,7 +95,7 @@ public final class Failback {
     private @Nullable NodeId successor() {
         if (isLeaving()) {
             return oldestLevelOrSick();
-        } else if (isUrgent()) {
+        } else if (isUrgent() || isStopPlanned) {
             return oldestLevel(false, false);
         } else if (!followsPreference) {
             return null;
@@ -108,7 +122,8 @@ public final class Failback {
             dueAt = Long.MAX_VALUE;
         } else if (!successor.equals(candidate) || (isUrgent() && dueAt - urgentAt() > 0)) {
             candidate = successor;
-            dueAt = isUrgent() ? urgentAt() : context.now() + delay.nanos();
+            isOnRamp = false;
+            dueAt = isUrgent() ? urgentAt() : context.now() + (isStopPlanned ? 0 : delay.nanos());
             context.wakeBy(dueAt);
         }
     }
@@ -120,6 +135,10 @@ public final class Failback {
 
     /// Starts the transfer once the delay is over.
     public void onTimer(long nowNanos) {
+        if (nowNanos >= dueAt && !isOnRamp && !isUrgent()) {
+            isOnRamp = true;
+            dueAt = ramp.reserve(nowNanos);
+        }
         if (nowNanos < dueAt) {
             if (dueAt != Long.MAX_VALUE) {
                 context.wakeBy(dueAt);

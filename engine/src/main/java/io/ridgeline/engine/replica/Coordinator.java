@@ -130,7 +130,13 @@ public final class Coordinator extends RoleState {
         this.transfer = new Transfer(log, host);
         this.failback =
                 new Failback(
-                        log, host, replica.detector, replication, transfer, replica.failbackDelay);
+                        log,
+                        host,
+                        replica.detector,
+                        replication,
+                        transfer,
+                        replica.failbackDelay,
+                        host.budgets().transferRamp());
         this.adaptation =
                 new QuorumAdaptation(
                         log, host, replica.detector, replication, configurationChanges);
@@ -513,6 +519,11 @@ public final class Coordinator extends RoleState {
     }
 
     // ---- the end ----
+
+    @Override
+    public void onStopPlanned() {
+        failback.onStopPlanned();
+    }
 
     @Override
     public void onShutdown() {

@@ -131,6 +131,9 @@ public abstract sealed class RoleState permits Follower, Candidate, Coordinator,
     /// Something else is sent to a node that may not know the watermark.
     void piggybackWatermark(NodeId node) {}
 
+    /// The node will shut down in a few seconds.
+    public void onStopPlanned() {}
+
     /// The node is shutting down.
     public void onShutdown() {}
 

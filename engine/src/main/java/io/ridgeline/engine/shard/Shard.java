@@ -7,6 +7,7 @@ import io.ridgeline.engine.context.ByteBudget;
 import io.ridgeline.engine.context.EngineEvent;
 import io.ridgeline.engine.context.NodeClock;
 import io.ridgeline.engine.context.Ports;
+import io.ridgeline.engine.coordinator.TransferRamp;
 import io.ridgeline.engine.forward.Forwarding;
 import io.ridgeline.engine.forward.RequestExecutor;
 import io.ridgeline.engine.lineage.Lineage;
@@ -121,6 +122,7 @@ public final class Shard {
         this.budgets =
                 new SharedBudgets(
                         new CopyThrottle(limits.copyBytesPerSecondMax()),
+                        new TransferRamp(),
                         new ByteBudget(limits.memory().recent()),
                         new ByteBudget(limits.memory().buffered()));
         // Held entries must be acknowledged before their coordinator sends them again.
@@ -329,6 +331,12 @@ public final class Shard {
     public void onSickNodes(Set<NodeId> nodes, long nowNanos) {
         scheduler.setNow(nowNanos);
         peers.setSick(nodes);
+    }
+
+    /// This node will stop in a few seconds. It hands its partitions over gradually (U12).
+    public void onStopPlanned(long nowNanos) {
+        scheduler.setNow(nowNanos);
+        replicas.callAll(replica -> replica.role().onStopPlanned());
     }
 
     /// These other nodes have no space for new events from now on.

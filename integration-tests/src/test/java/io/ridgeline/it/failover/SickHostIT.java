@@ -57,6 +57,7 @@ class SickHostIT {
                         launcher ->
                                 launcher.withoutHandBack()
                                         .noticingSlowness()
+                                        .warmingUp()
                                         .with("ridgeline.kurrentdb.redirects", "true")
                                         .with("ridgeline.partitions", "2"));
         cluster.launcher(3).withoutHandOver();
@@ -199,7 +200,7 @@ class SickHostIT {
 
     @Test
     @Tag("ci")
-    void aNodeHandsOverBeforeItStopsDespiteTheKeyAndIsReadyOnceItIsLevel() {
+    void aNodeHandsOverBeforeItStopsDespiteTheKeyAndIsReadyOnceItIsLevelAndWarm() {
         coordinateOn(3);
 
         assertThat(cluster.terminate(3).exit()).isZero();
@@ -210,6 +211,9 @@ class SickHostIT {
         cluster.restart(3);
         assertThat(cluster.status(3).getPartitions(missed.partition()).getWatermark())
                 .isGreaterThanOrEqualTo(missed.sequence());
+        assertThat(cluster.node(3).log().contains("has caught up and compiled its code"))
+                .as("only a JVM waits for its compilers")
+                .isEqualTo(!TestEnvironment.isNative());
     }
 
     @Test

@@ -286,6 +286,7 @@ public final class Node implements AutoCloseable {
     /// Settings for starting a node, which can be used repeatedly.
     public static final class Launcher {
         private static final String SLOW = "ridgeline.health.slow";
+        private static final String WARM_UP = "ridgeline.health.warm-up";
         private static final String SEGMENT_SIZE = "ridgeline.storage.file.segment-size";
         private final Path data;
         private final Map<String, String> environment = new HashMap<>();
@@ -365,6 +366,11 @@ public final class Node implements AutoCloseable {
         /// Lets the node take itself for sick as readily as in production.
         public Launcher noticingSlowness() {
             return with(SLOW, "40ms");
+        }
+
+        /// Lets the node stop and return as slowly as in production.
+        public Launcher warmingUp() {
+            return with(WARM_UP, "true");
         }
 
         /// Lets a sick node keep its partitions and its callers.
@@ -472,10 +478,15 @@ public final class Node implements AutoCloseable {
                             Integer.toString(port),
                             "--management-port",
                             Integer.toString(managementPort)));
-            // On a machine that is full of tests, any node may be starved, and so be sick. Earlier
-            // releases lack the key.
-            if (checkout == null && isSet("ridgeline.transport.type") && !isSet(SLOW)) {
-                arguments.add("-D" + SLOW + "=2s");
+            // On a machine that is full of tests, any node may be starved, and so be sick, or need
+            // long to warm up. Earlier releases lack these keys.
+            if (checkout == null && isSet("ridgeline.transport.type")) {
+                if (!isSet(SLOW)) {
+                    arguments.add("-D" + SLOW + "=2s");
+                }
+                if (!isSet(WARM_UP)) {
+                    arguments.add("-D" + WARM_UP + "=false");
+                }
             }
             if (!TestEnvironment.segmentSize().isEmpty() && !isSet(SEGMENT_SIZE)) {
                 arguments.add("-D" + SEGMENT_SIZE + "=" + TestEnvironment.segmentSize());

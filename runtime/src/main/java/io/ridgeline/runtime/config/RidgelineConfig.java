@@ -113,7 +113,7 @@ public interface RidgelineConfig {
     /// Timeouts and intervals.
     Timings timings();
 
-    /// The handling of a host that is much slower than its peers, or has a full disk.
+    /// The handling of a host that is much slower than its peers, has a full disk, or restarts.
     Health health();
 
     /// Upgrades to a release with a newer version of the logs.
@@ -459,7 +459,7 @@ public interface RidgelineConfig {
         Duration pluginStart();
     }
 
-    /// The handling of a host that is much slower than its peers, or has a full disk.
+    /// The handling of a host that is much slower than its peers, has a full disk, or restarts.
     interface Health {
         /// Whether a sick node hands its partitions over and sends its callers to other nodes. If
         /// not, it only reports the finding `HOST_SICK`.
@@ -467,9 +467,16 @@ public interface RidgelineConfig {
         boolean handOver();
 
         /// Syncs that are faster than this never make a host sick, nor do messages that are late by
-        /// less than twice this time.
+        /// less than twice this time, or 1.5 times on a link with a long round trip.
         @WithDefault("40ms")
         Duration slow();
+
+        /// Whether nodes get time to compile their code before they carry the load: a node that
+        /// stops under load hands its partitions over gradually, and one that returns to a cluster
+        /// in use is ready only once its compilers have calmed down. If not, restarts are quicker,
+        /// but delay requests.
+        @WithDefault("true")
+        boolean warmUp();
     }
 
     /// Upgrades to a release with a newer version of the logs.

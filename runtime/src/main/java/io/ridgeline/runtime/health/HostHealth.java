@@ -41,6 +41,7 @@ public final class HostHealth {
     private volatile Verdict verdict = new Verdict(Diagnosis.WELL, Set.of(), Set.of(), Set.of());
 
     private volatile long avoidedSinceNanos;
+    private volatile boolean hasDiskLoad;
 
     /// @param sick the nodes that should not coordinate
     /// @param avoided the nodes that callers should leave
@@ -125,6 +126,7 @@ public final class HostHealth {
 
     private void review(List<ShardLoop> loops, List<NodeId> peers, LoadMeter meter) {
         HostLoad load = meter.load(System.nanoTime());
+        hasDiskLoad = load.diskBytesPerSecond() > 0;
         HealthMessage probe;
         Verdict next;
         synchronized (monitor) {
@@ -192,6 +194,11 @@ public final class HostHealth {
             endLongCalls.accept(
                     Refusal.unfit(context.self(), DiagnosisText.evidence(next.diagnosis())));
         }
+    }
+
+    /// {@return whether the node has written entries lately, or read them for other replicas}
+    public boolean hasDiskLoad() {
+        return hasDiskLoad;
     }
 
     /// {@return the state of this host}

@@ -313,7 +313,9 @@ public final class Node {
             running = started;
             action = onFailure;
         }
-        readiness = new StartupReadiness(started.partitions());
+        readiness =
+                new StartupReadiness(
+                        started.partitions(), configuration.values().health().warmUp());
         started.onRejected(action::accept);
         features.schemas().start();
         features.groups().start();
@@ -342,7 +344,8 @@ public final class Node {
         long startNanos = System.nanoTime();
         RunningNode now = running;
         if (now != null && !failed && isAlive()) {
-            new ShutdownHandover(now, features.health()).await(grace.dividedBy(2));
+            new ShutdownHandover(now, features.health(), configuration.values().health().warmUp())
+                    .await(grace.dividedBy(2));
         }
         Duration graceLeft = grace.minusNanos(System.nanoTime() - startNanos);
         features.stop();

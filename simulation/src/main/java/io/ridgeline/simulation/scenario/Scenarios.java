@@ -25,6 +25,7 @@ public final class Scenarios {
         all.addAll(HealthScenarios.all());
         all.addAll(ColdScenarios.all());
         all.addAll(SlowLinkScenarios.all());
+        all.addAll(TransferRampScenarios.all());
         all.addAll(RegressionScenarios.all());
         return all;
     }
