@@ -87,6 +87,11 @@ final class ProbedLink {
         return Math.max(0, unexplained.worst(nowNanos));
     }
 
+    /// {@return the time of the fastest echo, if the peer answers}
+    long shortestTripNanos() {
+        return shortestTripNanos;
+    }
+
     boolean answers() {
         return !isGone && !isSilent();
     }

@@ -69,7 +69,7 @@ final class Symptoms {
                         .map(link -> link.unexplainedNanos(nowNanos))
                         .toList();
         long delay = delays.size() < 2 ? 0 : reachedByMost(delays);
-        if (delay < lateNanos) {
+        if (delay == 0 || delay < lateNanos - allowanceForDistance()) {
             return Diagnosis.WELL;
         }
         for (Map.Entry<NodeId, Probe> peer : reports(_ -> true).entrySet()) {
@@ -81,6 +81,17 @@ final class Symptoms {
             }
         }
         return Diagnosis.WELL;
+    }
+
+    /// On a short link, a lost packet costs a timeout of TCP. On a longer one, later packets reveal
+    /// the loss, so it costs only a round trip or two, but on each leg of a request.
+    private long allowanceForDistance() {
+        List<Long> trips =
+                links.values().stream()
+                        .filter(ProbedLink::answers)
+                        .map(ProbedLink::shortestTripNanos)
+                        .toList();
+        return Math.min(reachedByMost(trips), slowSyncNanos / 2);
     }
 
     private static long reachedByMost(Collection<Long> delays) {

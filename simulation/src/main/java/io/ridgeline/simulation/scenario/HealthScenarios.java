@@ -52,6 +52,11 @@ final class HealthScenarios {
                         "SICK_GETS_NOTHING"),
                 of("U7: a stalled disk", HealthScenarios::stalledDisk),
                 of("U7: lossy links", HealthScenarios::lossy),
+                of(
+                        "U7: lossy links between sites",
+                        HealthScenarios::lossyBetweenSites,
+                        "HEALTH_NOTICES_DISTANT_LOSS"),
+                of("U2: the same delays on short links", HealthScenarios::jitter),
                 of("U7: pauses", HealthScenarios::pauses),
                 of("U7: a broken link", HealthScenarios::brokenLink),
                 new Scenario(
@@ -260,6 +265,22 @@ final class HealthScenarios {
                 driver,
                 new SteadyWriter(driver),
                 step -> slowLinks(driver, 0, step % 7 == 0 ? SLOW : 0));
+    }
+
+    /// Each loss costs two of the round trips of 30 ms, and a little more.
+    private static void lossyBetweenSites(ScenarioDriver driver) {
+        slowLinks(driver, 0, 15 * MILLI);
+        slowLinks(driver, 1, 15 * MILLI);
+        SteadyWriter writer = new SteadyWriter(driver);
+        writer.run(10, step -> slowLinks(driver, 0, (step % 7 < 2 ? 49 : 15) * MILLI));
+        writer.requireSick(driver.node(0));
+        writer.requireHandovers(1, 1);
+    }
+
+    private static void jitter(ScenarioDriver driver) {
+        SteadyWriter writer = new SteadyWriter(driver);
+        writer.run(10, step -> slowLinks(driver, 0, (step % 7 < 2 ? 34 : 0) * MILLI));
+        writer.requireCalm();
     }
 
     private static void pauses(ScenarioDriver driver) {
