@@ -9,7 +9,6 @@ import java.time.temporal.ChronoUnit;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import org.jboss.logging.Logger;
 
 /// The circuit breaker for requests of one partition to another node. Thread-safe; requests run on
 /// the calling thread.
@@ -19,21 +18,19 @@ import org.jboss.logging.Logger;
 /// through, whose outcomes decide whether it closes. Any response counts as an answer, even a
 /// refusal.
 final class CircuitBreaker {
-    private static final Logger LOG = Logger.getLogger(CircuitBreaker.class);
-
     /// Another node may take over the partition while the circuit breaker is open. Clients should
     /// therefore try again sooner than after the whole delay.
     private static final long RETRY_AFTER_MILLIS_MAX = 200;
 
-    private final NodeId node;
+    private final CircuitLog log;
     private final PartitionId partition;
     private final long delayNanos;
     private final Guard guard;
     private volatile CircuitBreakerState state = CircuitBreakerState.CLOSED;
     private volatile long openedNanos;
 
-    CircuitBreaker(NodeId node, PartitionId partition, FaultTolerance settings) {
-        this.node = node;
+    CircuitBreaker(NodeId node, PartitionId partition, FaultTolerance settings, CircuitLog log) {
+        this.log = log;
         this.partition = partition;
         delayNanos = settings.circuit().delay().toNanos();
         guard =
@@ -78,12 +75,9 @@ final class CircuitBreaker {
         state = next;
         // Logs only the first opening and the closing, and not each failed test in between.
         if (next == CircuitBreakerState.OPEN && before == CircuitBreakerState.CLOSED) {
-            LOG.warnf(
-                    "node %s does not answer requests for partition %s: clients get CIRCUIT_OPEN here"
-                            + " until it does, or another node coordinates the partition",
-                    node, partition);
+            log.onOpened(partition);
         } else if (next == CircuitBreakerState.CLOSED) {
-            LOG.infof("node %s answers requests for partition %s again", node, partition);
+            log.onClosed(partition);
         }
     }
 }

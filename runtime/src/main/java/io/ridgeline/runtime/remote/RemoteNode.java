@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 public final class RemoteNode {
     private final NodeId node;
     private final FaultTolerance settings;
+    private final CircuitLog log;
     private final Map<PartitionId, CircuitBreaker> circuits = new ConcurrentHashMap<>();
     private final Map<Ended, LongAdder> counts = new ConcurrentHashMap<>();
 
@@ -54,6 +55,7 @@ public final class RemoteNode {
     RemoteNode(NodeId node, FaultTolerance settings) {
         this.node = node;
         this.settings = settings;
+        log = new CircuitLog(node);
         appends = new Semaphore(settings.appends());
         readIndexes =
                 Guards.direct()
@@ -89,7 +91,8 @@ public final class RemoteNode {
         CircuitBreaker known = circuits.get(partition);
         return known != null
                 ? known
-                : circuits.computeIfAbsent(partition, id -> new CircuitBreaker(node, id, settings));
+                : circuits.computeIfAbsent(
+                        partition, id -> new CircuitBreaker(node, id, settings, log));
     }
 
     /// {@return the time after which a client should try again whose request the circuit breaker
