@@ -41,7 +41,7 @@ public final class PerformanceReport {
                     new Section("groups", "--groups --seconds 2", null),
                     new Section(
                             "faults",
-                            "--faults --seconds 20",
+                            "--faults --seconds 20 --warm-up 45",
                             new BarChart(
                                     "The p99 in ms while one of three hosts is sick",
                                     Scale.MILLISECONDS,
