@@ -40,7 +40,8 @@ public final class HostMonitor {
     private int behindTicks;
     private long dueAt;
 
-    /// @param slowNanos faster syncs never count, nor messages that are late by twice as much
+    /// @param slowNanos faster syncs never count, nor messages on a short link that are late by
+    ///   twice as much
     public HostMonitor(NodeId self, long slowNanos, long nowNanos) {
         this.self = self;
         symptoms = new Symptoms(self, slowNanos, links);

@@ -20,7 +20,8 @@ final class Symptoms {
     private final long lateNanos;
     private final SortedMap<NodeId, ProbedLink> links;
 
-    /// @param slowNanos faster syncs never count, nor messages that are late by twice as much
+    /// @param slowNanos faster syncs never count, nor messages on a short link that are late by
+    ///   twice as much
     /// @param links a live view
     Symptoms(NodeId self, long slowNanos, SortedMap<NodeId, ProbedLink> links) {
         this.self = self;

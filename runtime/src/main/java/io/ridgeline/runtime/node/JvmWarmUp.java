@@ -15,32 +15,33 @@ final class JvmWarmUp {
     private static final int BUSY_FRACTION = 4;
 
     private final LongSupplier compiledMillis;
+    private boolean hasWindow;
     private long windowBeganNanos;
     private long compiledBeforeMillis;
     private boolean isWarm;
 
     /// @param compiledMillis the time that the compilers have worked so far
-    JvmWarmUp(LongSupplier compiledMillis, long nowNanos) {
+    JvmWarmUp(LongSupplier compiledMillis) {
         this.compiledMillis = compiledMillis;
-        windowBeganNanos = nowNanos;
-        compiledBeforeMillis = compiledMillis.getAsLong();
     }
 
     /// {@return the warm-up of this process; null in a native executable, which compiles nothing}
     static @Nullable JvmWarmUp ofThisProcess() {
         CompilationMXBean compilers = ManagementFactory.getCompilationMXBean();
         return compilers != null && compilers.isCompilationTimeMonitoringSupported()
-                ? new JvmWarmUp(compilers::getTotalCompilationTime, System.nanoTime())
+                ? new JvmWarmUp(compilers::getTotalCompilationTime)
                 : null;
     }
 
-    /// {@return whether the compilers have calmed down} It must be polled, and stays true.
+    /// {@return whether the compilers have calmed down} It must be polled from the moment at which
+    /// the load begins, and stays true.
     boolean isWarm(long nowNanos) {
         long elapsedNanos = nowNanos - windowBeganNanos;
-        if (!isWarm && elapsedNanos >= WINDOW_NANOS) {
+        if (!isWarm && (!hasWindow || elapsedNanos >= WINDOW_NANOS)) {
             long compiled = compiledMillis.getAsLong();
             long busyNanos = Duration.ofMillis(compiled - compiledBeforeMillis).toNanos();
-            isWarm = busyNanos < elapsedNanos / BUSY_FRACTION;
+            isWarm = hasWindow && busyNanos < elapsedNanos / BUSY_FRACTION;
+            hasWindow = true;
             windowBeganNanos = nowNanos;
             compiledBeforeMillis = compiled;
         }

@@ -8,7 +8,7 @@ import io.ridgeline.runtime.health.HostHealth;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.spi.NodeId;
 import java.time.Duration;
-import java.util.List;
+import java.util.HashSet;
 import java.util.Set;
 
 /// The first step of a stop: the node hands its partitions over while it still serves, forwards and
@@ -30,6 +30,9 @@ final class ShutdownHandover {
     private final HostHealth health;
     private final boolean warmsUp;
 
+    /// The partitions that the node has coordinated during the stop.
+    private final Set<Partition> coordinated = new HashSet<>();
+
     /// @param warmsUp whether the successors get the load gradually
     ShutdownHandover(RunningNode node, HostHealth health, boolean warmsUp) {
         this.warmsUp = warmsUp;
@@ -41,7 +44,10 @@ final class ShutdownHandover {
     void await(Duration limit) {
         long startNanos = System.nanoTime();
         try {
-            if (warmsUp && health.hasDiskLoad() && limit.compareTo(GRADUAL.plus(RESERVE)) >= 0) {
+            if (warmsUp
+                    && health.hasDiskLoad()
+                    && !health.possibleSuccessors().isEmpty()
+                    && limit.compareTo(GRADUAL.plus(RESERVE)) >= 0) {
                 // The announcement would send all callers to cold nodes at once, so it comes last.
                 node.loops().forEach(loop -> loop.submit(Shard::onStopPlanned));
                 awaitSuccessors(Duration.ZERO, GRADUAL);
@@ -55,10 +61,9 @@ final class ShutdownHandover {
 
     private void awaitSuccessors(Duration least, Duration limit) throws InterruptedException {
         long startNanos = System.nanoTime();
-        List<Partition> coordinated =
-                node.partitions().allIncludingSystem().stream()
-                        .filter(partition -> partition.published().role() == Role.COORDINATING)
-                        .toList();
+        node.partitions().allIncludingSystem().stream()
+                .filter(partition -> partition.published().role() == Role.COORDINATING)
+                .forEach(coordinated::add);
         for (Duration waited = Duration.ZERO;
                 waited.compareTo(limit) < 0;
                 waited = Duration.ofNanos(System.nanoTime() - startNanos)) {

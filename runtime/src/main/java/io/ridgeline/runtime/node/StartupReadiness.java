@@ -86,7 +86,7 @@ final class StartupReadiness {
         }
         if (!hasLoggedWarmUp) {
             hasLoggedWarmUp = true;
-            LOG.info("this node is ready once it has caught up and compiled its code");
+            LOG.info("waiting until this node has caught up and compiled its code");
         }
         return !warmUp.isWarm(System.nanoTime());
     }
