@@ -540,6 +540,18 @@ class ClusterTest {
         }
     }
 
+    /// A failback can be due at any moment, and its first entry is not confirmed at once.
+    private static void awaitSecondWithoutTakeover(TestCluster cluster) {
+        for (int seconds = 0; seconds < 5; seconds++) {
+            cluster.events.clear();
+            cluster.run(SECOND);
+            if (cluster.events.stream().noneMatch(EngineEvent.TakeoverStarted.class::isInstance)) {
+                return;
+            }
+        }
+        throw new AssertionError("the takeovers do not end: " + cluster.events);
+    }
+
     private static void runWithRandomFaults(long seed, int count) {
         Random random = new Random(seed);
         TestCluster cluster = new TestCluster(seed, count, 2, MAJORITY);
@@ -607,8 +619,9 @@ class ClusterTest {
                 node.start();
             }
         }
-        cluster.run(30 * SECOND);
+        cluster.run(29 * SECOND);
         try {
+            awaitSecondWithoutTakeover(cluster);
             cluster.assertReplicasEqual();
             for (int i = 0; i < sent.size(); i++) {
                 List<AppendResult> each = answers.get(i);
