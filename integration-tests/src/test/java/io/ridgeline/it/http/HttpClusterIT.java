@@ -42,6 +42,10 @@ class HttpClusterIT {
         }
     }
 
+    private static Response post(Http node, String stream, String key, String body) {
+        return node.with(body).header("Idempotency-Key", key).post(stream);
+    }
+
     /// Repeats an append until its outcome is known, as the errors ask a client to. A forwarded one
     /// times out after two seconds, which a large event can take beside other tests.
     private static JsonNode append(Http node, String stream, String key, String body) {
@@ -50,7 +54,7 @@ class HttpClusterIT {
                         .atMost(Duration.ofMinutes(1))
                         .pollDelay(Duration.ZERO)
                         .until(
-                                () -> node.with(body).header("Idempotency-Key", key).post(stream),
+                                () -> post(node, stream, key, body),
                                 response -> !Set.of(503, 504).contains(response.statusCode())),
                 201);
     }
@@ -74,7 +78,8 @@ class HttpClusterIT {
                                             "/events?direction=backward&limit=1")
                                     .get(i % 4));
             assertThat(read.findValuesAsText("type")).containsExactly(key);
-            assertThat(append(reader, stream, key, body).get("duplicate").asBoolean()).isTrue();
+            assertThat(json(post(reader, stream, key, body), 201).get("duplicate").asBoolean())
+                    .isTrue();
         }
         for (Http node : nodes) {
             assertThat(node.read("/events").get("events"))
