@@ -27,9 +27,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Keeps a limited number of segments open for reading. Any thread may call it.
 ///
-/// Full segments are mapped into memory. The partitions of a bucket share its segments, so the
-/// entries of one partition are scattered, and a system call for each of them would cost more than
-/// all other work (decision 12).
+/// Segments are mapped into memory. The partitions of a bucket share its segments, so the entries
+/// of one partition are scattered, and a system call for each of them would cost more than all
+/// other work (decision 12).
 final class SegmentFileCache implements AutoCloseable {
     private static final int FILES_MAX = 256;
 
@@ -72,6 +72,10 @@ final class SegmentFileCache implements AutoCloseable {
 
         final Mapping mapping = new Mapping();
         volatile @Nullable MemorySegment mapped;
+
+        /// Whether the file has grown beyond its mapping, as the open segment can.
+        volatile boolean isOutgrown;
+
         PageLoader pages = new PageLoader(MemorySegment.NULL);
         boolean hasMappingFailed;
         boolean isReplaced;
@@ -143,13 +147,15 @@ final class SegmentFileCache implements AutoCloseable {
 
         private int readStored(ByteBuffer to, long offset, boolean isScan) throws IOException {
             MemorySegment source = mapped;
-            // An erasure adds blocks to a packed file.
-            if (source == null || (packed != null && offset + to.remaining() > source.byteSize())) {
+            int count = to.remaining();
+            if (source == null) {
                 return Mapping.NATIVE && !isScan ? readTimed(to, offset) : file.read(to, offset);
-            }
-            int count = Math.clamp(source.byteSize() - offset, 0, to.remaining());
-            if (count == 0) {
-                return 0;
+            } else if (offset + count > source.byteSize()) {
+                // An erasure adds blocks to a packed file, and has it opened again when it is done.
+                if (packed == null && file.size() > source.byteSize()) {
+                    isOutgrown = true;
+                }
+                return file.read(to, offset);
             }
             Mapping.access(() -> {
                 if (!isScan) {
@@ -179,7 +185,7 @@ final class SegmentFileCache implements AutoCloseable {
 
     private final Disk disk;
     private final String folder;
-    private final LongSupplier firstOpenSegment;
+    private final LongSupplier openSegment;
     private final Map<Long, Manifest.Segment> segments = new HashMap<>();
 
     /// The open files, least recently used first.
@@ -187,11 +193,11 @@ final class SegmentFileCache implements AutoCloseable {
 
     private boolean closed;
 
-    /// @param firstOpenSegment the number of the first segment that may still change
-    SegmentFileCache(Disk disk, String folder, LongSupplier firstOpenSegment) {
+    /// @param openSegment the number of the segment that is being written; 0 to map none
+    SegmentFileCache(Disk disk, String folder, LongSupplier openSegment) {
         this.disk = disk;
         this.folder = folder;
-        this.firstOpenSegment = firstOpenSegment;
+        this.openSegment = openSegment;
     }
 
     /// Adds a segment that can be read.
@@ -344,17 +350,21 @@ final class SegmentFileCache implements AutoCloseable {
             throw new IOException("closed");
         }
         @Nullable OpenFile file = files.get(number);
-        if (file == null) {
+        if (file == null || file.isOutgrown) {
+            reopen(number);
             file = open(number);
         }
         file.users++;
-        if (!Mapping.NATIVE
-                && file.mapped == null
-                && !file.hasMappingFailed
-                && number < firstOpenSegment.getAsLong()) {
+        if (!Mapping.NATIVE && file.mapped == null && mayMap(number, file)) {
             file.map();
         }
         return file;
+    }
+
+    private boolean mayMap(long number, OpenFile file) {
+        long open = openSegment.getAsLong();
+        return !file.hasMappingFailed
+                && (number < open || (number == open && file.file.isMappingLive()));
     }
 
     private OpenFile open(long number) throws IOException {

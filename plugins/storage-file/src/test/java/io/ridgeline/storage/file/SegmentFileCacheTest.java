@@ -49,6 +49,41 @@ class SegmentFileCacheTest {
     }
 
     @Test
+    void anOpenSegmentIsMappedAgainOnceItHasGrown() throws IOException {
+        try (SegmentFileCache files = files(1)) {
+            assertThat(read(files, 100, 1)).containsExactly(7);
+            Files.write(file, new byte[] {8, 9}, StandardOpenOption.APPEND);
+            assertThat(read(files, BYTES - 1, 3)).containsExactly(7, 8, 9);
+            assertThat(read(files, BYTES, 2)).containsExactly(8, 9);
+
+            // A system call would find the end of the file instead.
+            truncate(8192);
+            assertThatThrownBy(() -> read(files, BYTES, 2)).isInstanceOf(IOException.class);
+        }
+    }
+
+    @Test
+    void aMappedSegmentCanShrinkAndGrowAgain() throws IOException {
+        try (SegmentFileCache files = files(1)) {
+            assertThat(read(files, 32 << 10, 1)).containsExactly(7);
+            truncate(8192);
+            try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+                channel.write(ByteBuffer.wrap(new byte[] {8, 9}), 32 << 10);
+            }
+            assertThat(read(files, 32 << 10, 2)).containsExactly(8, 9);
+        }
+    }
+
+    @Test
+    void nothingIsMappedUntilASegmentIsOpen() throws IOException {
+        try (SegmentFileCache files = files(0)) {
+            assertThat(read(files, 100, 1)).containsExactly(7);
+            truncate(8192);
+            assertThat(read(files, 32 << 10, 1)).isEmpty();
+        }
+    }
+
+    @Test
     void readsEndAtTheEndOfAFullSegment() throws IOException {
         try (SegmentFileCache files = files(2)) {
             assertThat(read(files, BYTES - 2, 10)).containsExactly(7, 7);
@@ -66,16 +101,20 @@ class SegmentFileCacheTest {
             for (int i = 0; i < 100_000; i++) {
                 assertThat(read(files, 0, 1)).containsExactly(7);
             }
-            try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
-                channel.truncate(8192);
-            }
+            truncate(8192);
             assertThatThrownBy(() -> read(files, 32 << 10, 4096)).isInstanceOf(IOException.class);
             assertThat(read(files, 4096, 2)).containsExactly(7, 7);
         }
     }
 
-    private SegmentFileCache files(long firstOpenSegment) {
-        SegmentFileCache files = new SegmentFileCache(disk, "b", () -> firstOpenSegment);
+    private void truncate(long size) throws IOException {
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+            channel.truncate(size);
+        }
+    }
+
+    private SegmentFileCache files(long openSegment) {
+        SegmentFileCache files = new SegmentFileCache(disk, "b", () -> openSegment);
         files.add(SEGMENT);
         return files;
     }

@@ -37,6 +37,11 @@ public interface DiskFile extends AutoCloseable {
     /// @param arena ends the mapping when it is closed
     MemorySegment map(Arena arena) throws IOException;
 
+    /// {@return whether a mapping shows what is written to the file later} Otherwise it is a copy.
+    default boolean isMappingLive() {
+        return false;
+    }
+
     @Override
     void close();
 }

@@ -315,6 +315,11 @@ public final class RealDisk implements Disk {
         }
 
         @Override
+        public boolean isMappingLive() {
+            return true;
+        }
+
+        @Override
         public synchronized void close() {
             closed = true;
             try {
