@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// The configurable sizes and times. All of them apply to each bucket.
 ///
 /// @param segmentBytes the size of a segment
-/// @param cacheBytes the size of the new entries that stay in memory
+/// @param cacheBytes the heap for the new entries that stay in memory
 /// @param cachedStreamsMax the number of streams whose last version is cached
 /// @param indexEvents the number of events in the index in memory before it is written to disk
 /// @param packAfter the age at which a full segment is packed; null to pack none
@@ -26,7 +26,7 @@ public record StorageOptions(
                     new ConfigKey(
                             "cache-size",
                             "2M",
-                            "Size of the newest entries that each bucket keeps in memory; 0 to 1G."),
+                            "Heap for the newest entries of each bucket; 0 to 1G. An entry counts with its size and 1 KiB."),
                     new ConfigKey(
                             "heads",
                             "50000",

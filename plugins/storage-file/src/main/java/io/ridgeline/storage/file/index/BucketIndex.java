@@ -51,7 +51,7 @@ public final class BucketIndex implements AutoCloseable {
     private boolean hasUnsyncedTruncations;
 
     /// @param hashSeed a random number, so that nobody can choose ids or names that collide
-    /// @param cacheBytes the size up to which new entries stay in memory once they are written
+    /// @param cacheBytes the heap for new entries that stay in memory once they are written
     /// @param cachedStreamsMax the number of streams whose last version is cached
     /// @param writtenEnd the location up to which entries can be read from disk
     /// @param spareTables shared by all buckets

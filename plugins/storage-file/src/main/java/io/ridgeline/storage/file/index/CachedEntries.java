@@ -8,6 +8,10 @@ import org.jspecify.annotations.Nullable;
 /// Each entry is a row of plain numbers, so that removing an old entry does not load it into the
 /// processor's cache once more.
 final class CachedEntries {
+    /// The heap for the dozen objects of a decoded entry. The garbage collector copies them several
+    /// times, so thousands of small entries would double each of its pauses.
+    private static final int OBJECT_BYTES = 1 << 10;
+
     private @Nullable PartitionIndex[] partitions = new @Nullable PartitionIndex[64];
     private long[] indexes = new long[64];
     private int[] lengths = new int[64];
@@ -25,9 +29,9 @@ final class CachedEntries {
         int row = first + count & indexes.length - 1;
         partitions[row] = partition;
         indexes[row] = index;
-        lengths[row] = lengthBytes;
+        lengths[row] = lengthBytes + OBJECT_BYTES;
         count++;
-        bytes += lengthBytes;
+        bytes += lengths[row];
     }
 
     private void grow() {
@@ -43,7 +47,7 @@ final class CachedEntries {
 
     /// Removes the oldest entries from memory, as far as they are on disk.
     ///
-    /// @param bytesMax the size of the entries that may stay
+    /// @param bytesMax the heap that the remaining entries may take
     /// @param writtenEnd entries before this location are on disk
     void evict(long bytesMax, long writtenEnd) {
         while (bytes > bytesMax && count > 0) {
