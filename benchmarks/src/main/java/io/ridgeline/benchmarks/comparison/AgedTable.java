@@ -87,6 +87,11 @@ final class AgedTable {
 
     private Warm measurePacking(RidgelineCluster node, RidgelineClient client) throws IOException {
         Warm unpacked = warm(client);
+        // The first such calls make this JVM compile gRPC again, which would delay the commands.
+        require(
+                STREAM_EVENTS,
+                client.erasures().preview(Erase.stream(AgedStore.stream(0))).events());
+        var _ = client.erasures().receipt();
         PacedCommands commands = new PacedCommands(client);
         double usualMillis = commands.p99Millis(PacedCommands.until(LATENCY_TIME));
         store.setWrittenAt(Instant.EPOCH);

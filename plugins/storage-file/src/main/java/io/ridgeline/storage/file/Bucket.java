@@ -149,7 +149,13 @@ final class Bucket implements LogBucket {
                         this::indexIsDamaged);
         this.maintenance =
                 new Maintenance(
-                        folder, preallocator, compactor, segmentCompactor, eraser, indexLock);
+                        folder,
+                        preallocator,
+                        compactor,
+                        segmentCompactor,
+                        eraser,
+                        indexLock,
+                        () -> syncedEnd);
         this.watermarks = new Watermarks(folder.disk(), folder.path(), watermarkChange);
         reserveLogIds(manifest.dropped().ids().length());
     }

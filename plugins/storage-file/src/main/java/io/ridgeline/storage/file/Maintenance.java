@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// The background work of a bucket: it preallocates the next segment, compacts the index and the
@@ -21,6 +22,9 @@ final class Maintenance implements AutoCloseable {
     private static final long RETRY_NANOS = 1_000_000_000;
     private static final long PAUSE_NANOS_MAX = 100_000_000;
 
+    /// The pause after a step of a compaction, as a multiple of that step, while clients write.
+    private static final int BUSY_PAUSE_FACTOR = 3;
+
     private final BucketFolder folder;
     private final Disk disk;
     private final SegmentPreallocator preallocator;
@@ -32,19 +36,27 @@ final class Maintenance implements AutoCloseable {
     /// Guards the index compactor.
     private final Lock indexLock;
 
+    private final LongSupplier syncedEnd;
+
+    /// The end of the log when the last step began. Only for the thread that does the work.
+    private long endAtLastStep;
+
     private volatile long retryAt;
     private volatile boolean isWaiting;
     private volatile boolean closed;
     private volatile boolean isIndexDamaged;
     private @Nullable Thread thread;
 
+    /// @param syncedEnd the location before which all batches are synced
     Maintenance(
             BucketFolder folder,
             SegmentPreallocator preallocator,
             IndexCompactor compactor,
             SegmentCompactor segmentCompactor,
             BucketEraser eraser,
-            Lock indexLock) {
+            Lock indexLock,
+            LongSupplier syncedEnd) {
+        this.syncedEnd = syncedEnd;
         this.eraser = eraser;
         this.indexLock = indexLock;
         this.folder = folder;
@@ -116,21 +128,29 @@ final class Maintenance implements AutoCloseable {
         return prepareWrites() || compactSegments();
     }
 
-    /// Erases and compacts for about half of the time, and leaves the rest to the writer.
+    /// Erases and compacts for about half of the time. Nobody waits for a compaction, so that gets
+    /// only a quarter while clients write.
     private boolean compactSegments() {
         long startedAt = disk.nanoTime();
+        long end = syncedEnd.getAsLong();
+        int pauseFactor = end == endAtLastStep ? 1 : BUSY_PAUSE_FACTOR;
+        endAtLastStep = end;
         // Only one of the two works on a segment at a time.
-        boolean hasWorked =
-                (!segmentCompactor.hasSegment() && eraser.step())
-                        || (!eraser.hasSegment() && segmentCompactor.step());
-        if (hasWorked && disk.hasThreads()) {
-            long now = disk.nanoTime();
-            long resumeAt = now + Math.min(now - startedAt, PAUSE_NANOS_MAX);
-            while (!closed && resumeAt - disk.nanoTime() > 0) {
-                LockSupport.parkNanos(this, resumeAt - disk.nanoTime());
-            }
+        if (!segmentCompactor.hasSegment() && eraser.step()) {
+            rest(disk.nanoTime() - startedAt);
+        } else if (!eraser.hasSegment() && segmentCompactor.step()) {
+            rest(pauseFactor * (disk.nanoTime() - startedAt));
+        } else {
+            return false;
         }
-        return hasWorked;
+        return true;
+    }
+
+    private void rest(long nanos) {
+        long resumeAt = disk.nanoTime() + Math.min(nanos, PAUSE_NANOS_MAX);
+        while (disk.hasThreads() && !closed && resumeAt - disk.nanoTime() > 0) {
+            LockSupport.parkNanos(this, resumeAt - disk.nanoTime());
+        }
     }
 
     /// Flushes the index in the owner's thread if the background cannot keep up. This backpressure
