@@ -17,14 +17,17 @@ import io.quarkus.deployment.builditem.GeneratedResourceBuildItem;
 import io.quarkus.deployment.builditem.ServiceStartBuildItem;
 import io.quarkus.deployment.builditem.nativeimage.NativeImageResourceBuildItem;
 import io.quarkus.deployment.builditem.nativeimage.ReflectiveClassBuildItem;
+import io.quarkus.deployment.builditem.nativeimage.ReflectiveFieldBuildItem;
 import io.quarkus.deployment.builditem.nativeimage.ServiceProviderBuildItem;
 import io.quarkus.deployment.pkg.builditem.CurateOutcomeBuildItem;
 import io.quarkus.maven.dependency.ResolvedDependency;
 import io.quarkus.tls.deployment.spi.TlsRegistryBuildItem;
 import io.ridgeline.runtime.config.NodeVersion;
 import io.ridgeline.runtime.node.service.GrpcServerPreloader;
+import io.ridgeline.runtime.node.service.ManagementLoops;
 import io.ridgeline.runtime.provider.ProviderKind;
 import io.ridgeline.runtime.provider.ProviderRegistry;
+import io.vertx.core.http.impl.HttpServerImpl;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -129,6 +132,15 @@ final class RidgelineProcessor {
                         Any.Builder.class)
                 .methods()
                 .build();
+    }
+
+    /// Lets [ManagementLoops] copy the settings of the management port in native images.
+    @BuildStep
+    ReflectiveFieldBuildItem httpServerOptions() {
+        return new ReflectiveFieldBuildItem(
+                "further event loops for the management port",
+                HttpServerImpl.class.getName(),
+                ManagementLoops.OPTIONS_FIELD);
     }
 
     /// Registers the bundled providers in native images, where the service loader finds only

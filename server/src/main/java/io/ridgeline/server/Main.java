@@ -33,8 +33,10 @@ public final class Main {
     private static final int USAGE = 2;
     private static final String CLUSTER_TRANSPORT = "libp2p";
 
-    /// The gRPC server has one event loop for each two processors, up to this number.
-    private static final int GRPC_LOOPS_MAX = 8;
+    private static final int PORT_LOOPS_MAX = 8;
+
+    /// The event loops for timers and for the clients inside the node.
+    private static final int OTHER_LOOPS = 2;
 
     private Main() {}
 
@@ -131,13 +133,7 @@ public final class Main {
         // service for a port.
         System.setProperty("ridgeline.port", Integer.toString(port));
         System.setProperty("ridgeline.management-port", Integer.toString(values.managementPort()));
-        System.setProperty(
-                "io.ridgeline.grpc-loops",
-                Integer.toString(
-                        Math.clamp(
-                                Runtime.getRuntime().availableProcessors() / 2,
-                                1,
-                                GRPC_LOOPS_MAX)));
+        setEventLoops(Runtime.getRuntime().availableProcessors());
         TlsProperties.of(values.tls()).forEach(System::setProperty);
         values.tracing()
                 .endpoint()
@@ -157,6 +153,14 @@ public final class Main {
     /// After a signal, errors of an interrupted start are expected.
     private static int exitCode(Throwable thrown, boolean json) {
         return NodeExit.isSignalled() ? 0 : fail(thrown, json);
+    }
+
+    /// Gives the gRPC port and the management port one event loop each for every two processors. A
+    /// single loop would leave a fifth of two processors idle.
+    private static void setEventLoops(int processors) {
+        int ofPort = Math.clamp(processors / 2, Math.min(processors, 2), PORT_LOOPS_MAX);
+        System.setProperty("io.ridgeline.grpc-loops", Integer.toString(ofPort));
+        System.setProperty("io.ridgeline.all-loops", Integer.toString(2 * ofPort + OTHER_LOOPS));
     }
 
     /// Finds a free port if none is configured, and checks that the port can be used. The gRPC

@@ -7,6 +7,7 @@ import io.ridgeline.api.forms.Release;
 import io.ridgeline.runtime.config.NodeVersion;
 import io.ridgeline.runtime.node.Node;
 import io.ridgeline.runtime.node.service.ClientPorts;
+import io.ridgeline.runtime.node.service.ManagementLoops;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.eclipse.microprofile.config.ConfigProvider;
@@ -20,10 +21,12 @@ public final class NodeApplication implements QuarkusApplication {
 
     private final Node node;
     private final ClientPorts ports;
+    private final ManagementLoops managementLoops;
 
-    NodeApplication(Node node, ClientPorts ports) {
+    NodeApplication(Node node, ClientPorts ports, ManagementLoops managementLoops) {
         this.node = node;
         this.ports = ports;
+        this.managementLoops = managementLoops;
     }
 
     static void setJson(boolean value) {
@@ -33,6 +36,7 @@ public final class NodeApplication implements QuarkusApplication {
     @Override
     public int run(String... args) throws Exception {
         ports.countConnections();
+        managementLoops.start();
         // Replicas on other nodes may need time. Meanwhile, the health check reports that the node
         // is not ready.
         while (!node.isReady() && node.isAlive() && !node.hasFailed() && !node.isAskedToStop()) {

@@ -46,12 +46,14 @@ public final class JsonText {
 
     /// {@return the decoded text; null if the bytes are not valid UTF-8}
     public static @Nullable String utf8(ByteBuffer bytes) {
+        // The decoder is much faster with an array, which a read-only buffer hides.
+        ByteBuffer copy = ByteBuffer.allocate(bytes.remaining()).put(bytes.duplicate()).flip();
         try {
             return StandardCharsets.UTF_8
                     .newDecoder()
                     .onMalformedInput(CodingErrorAction.REPORT)
                     .onUnmappableCharacter(CodingErrorAction.REPORT)
-                    .decode(bytes.duplicate())
+                    .decode(copy)
                     .toString();
         } catch (CharacterCodingException e) {
             return null;

@@ -28,9 +28,11 @@ public final class ClusterIdInterceptor implements ServerInterceptor {
             Metadata.Key.of("ridgeline-node", Metadata.ASCII_STRING_MARSHALLER);
 
     private final Node node;
+    private final String name;
 
     ClusterIdInterceptor(Node node) {
         this.node = node;
+        name = node.configuration().node().name();
     }
 
     @Override
@@ -94,7 +96,7 @@ public final class ClusterIdInterceptor implements ServerInterceptor {
         private void identify(Metadata metadata) {
             if (!isNameSent) {
                 isNameSent = true;
-                metadata.put(NODE, node.configuration().node().name());
+                metadata.put(NODE, name);
             }
             String id = clusterId();
             if (!isIdSent && !id.isEmpty()) {

@@ -24,6 +24,9 @@ public final class EventFilter {
     /// The objects for one prefix, type or tag, in the request and here.
     private static final int TERM_BYTES = 128;
 
+    /// Most reads have no filter.
+    private static final EventFilter NONE = new EventFilter(Filter.getDefaultInstance());
+
     private final Filter given;
     private final List<String> streamPrefixes;
     private final Set<String> types;
@@ -70,7 +73,7 @@ public final class EventFilter {
     }
 
     public static EventFilter of(Filter filter) {
-        return new EventFilter(filter);
+        return filter.getSerializedSize() == 0 ? NONE : new EventFilter(filter);
     }
 
     /// {@return a filter that also matches the placeholders of deleted events, by their stream and

@@ -1,0 +1,68 @@
+package io.ridgeline.runtime.node.service;
+
+import io.quarkus.runtime.ShutdownEvent;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpServer;
+import io.vertx.core.http.HttpServerOptions;
+import io.vertx.core.http.impl.HttpServerImpl;
+import io.vertx.core.impl.VertxInternal;
+import jakarta.enterprise.event.Observes;
+import jakarta.inject.Singleton;
+import java.lang.reflect.Field;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.eclipse.microprofile.config.ConfigProvider;
+
+/// Serves the management port with as many event loops as the gRPC port. Quarkus gives it only one,
+/// which would limit the HTTP API to one processor.
+///
+/// Vert.x lets further servers listen on the same address. They share the socket and the
+/// certificate of the first one, and take its new connections in turns.
+@Singleton
+public final class ManagementLoops {
+    /// The field of [HttpServerImpl] that has its settings. No method returns them.
+    public static final String OPTIONS_FIELD = "options";
+
+    private final VertxInternal vertx;
+    private final List<HttpServer> added = new CopyOnWriteArrayList<>();
+
+    ManagementLoops(Vertx vertx) {
+        this.vertx = (VertxInternal) vertx;
+    }
+
+    /// Adds the other event loops, and waits until they listen. Call it once the port is bound.
+    public void start() {
+        int loops =
+                ConfigProvider.getConfig().getValue("quarkus.grpc.server.instances", Integer.class);
+        for (HttpServerImpl first : vertx.sharedHttpServers().values()) {
+            for (int i = 1; i < loops; i++) {
+                added.add(listenBeside(first));
+            }
+        }
+    }
+
+    private HttpServer listenBeside(HttpServerImpl first) {
+        HttpServer server =
+                vertx.createHttpServer(optionsOf(first)).requestHandler(first.requestHandler());
+        Promise<HttpServer> listening = Promise.promise();
+        // A server runs on the event loop that makes it listen.
+        vertx.createEventLoopContext().runOnContext(_ -> server.listen(listening));
+        return listening.future().toCompletionStage().toCompletableFuture().join();
+    }
+
+    private static HttpServerOptions optionsOf(HttpServerImpl server) {
+        try {
+            Field options = HttpServerImpl.class.getDeclaredField(OPTIONS_FIELD);
+            options.setAccessible(true);
+            return (HttpServerOptions) options.get(server);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("Vert.x has changed its HTTP server", e);
+        }
+    }
+
+    /// Leaves new connections to the first server. Existing ones stay until Quarkus closes that.
+    void stop(@Observes ShutdownEvent event) {
+        added.forEach(HttpServer::close);
+    }
+}
