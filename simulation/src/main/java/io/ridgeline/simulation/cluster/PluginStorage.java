@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// The real storage plugin on a simulated disk.
 final class PluginStorage implements NodeStorage {
     private static final StorageOptions OPTIONS =
-            new StorageOptions(64 << 10, 4 << 10, 4, 16, Duration.ofMillis(500));
+            new StorageOptions(64 << 10, 32 << 10, 4, 16, Duration.ofMillis(500));
 
     private final int node;
     private final NodeId id;

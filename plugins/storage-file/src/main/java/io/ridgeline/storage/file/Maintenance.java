@@ -128,12 +128,12 @@ final class Maintenance implements AutoCloseable {
         return prepareWrites() || compactSegments();
     }
 
-    /// Erases and compacts for about half of the time. Nobody waits for a compaction, so that gets
-    /// only a quarter while clients write.
+    /// Erases and compacts for about half of the time. While clients write, a compaction gets only
+    /// a quarter, unless an erasure waits for it.
     private boolean compactSegments() {
         long startedAt = disk.nanoTime();
         long end = syncedEnd.getAsLong();
-        int pauseFactor = end == endAtLastStep ? 1 : BUSY_PAUSE_FACTOR;
+        int pauseFactor = end == endAtLastStep || eraser.isDue() ? 1 : BUSY_PAUSE_FACTOR;
         endAtLastStep = end;
         // Only one of the two works on a segment at a time.
         if (!segmentCompactor.hasSegment() && eraser.step()) {

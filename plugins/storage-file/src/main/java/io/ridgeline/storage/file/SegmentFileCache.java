@@ -151,11 +151,12 @@ final class SegmentFileCache implements AutoCloseable {
             if (source == null) {
                 return Mapping.NATIVE && !isScan ? readTimed(to, offset) : file.read(to, offset);
             } else if (offset + count > source.byteSize()) {
+                int read = file.read(to, offset);
                 // An erasure adds blocks to a packed file, and has it opened again when it is done.
-                if (packed == null && file.size() > source.byteSize()) {
+                if (packed == null && read > 0 && offset + read > source.byteSize()) {
                     isOutgrown = true;
                 }
-                return file.read(to, offset);
+                return read;
             }
             Mapping.access(() -> {
                 if (!isScan) {

@@ -26,7 +26,7 @@ class FileStorageContractTest extends DurableStorageContract {
     @Override
     protected Map<String, String> settings() {
         return Map.of(
-                "segment-size", "64K", "cache-size", "8K", "heads", "4", "index-events", "200");
+                "segment-size", "64K", "cache-size", "32K", "heads", "4", "index-events", "200");
     }
 
     @Override

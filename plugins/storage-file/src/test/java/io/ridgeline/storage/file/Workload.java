@@ -46,7 +46,7 @@ import java.util.UUID;
 /// Applies random operations to a bucket on a simulated disk, and to a simple model, and compares
 /// both after each restart. A seed determines everything.
 final class Workload {
-    private static final StorageOptions TINY = new StorageOptions(64 << 10, 2048, 3, 40);
+    private static final StorageOptions TINY = new StorageOptions(64 << 10, 16 << 10, 3, 40);
 
     /// The state of a partition after a change.
     private record Snapshot(List<Entry> entries, HardState hardState, UUID storageId) {}

@@ -1,16 +1,19 @@
 package io.ridgeline.runtime.node.service;
 
 import io.quarkus.runtime.ShutdownEvent;
-import io.vertx.core.Promise;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.impl.HttpServerImpl;
 import io.vertx.core.impl.VertxInternal;
+import jakarta.annotation.Priority;
 import jakarta.enterprise.event.Observes;
 import jakarta.inject.Singleton;
 import java.lang.reflect.Field;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.eclipse.microprofile.config.ConfigProvider;
 
@@ -45,10 +48,12 @@ public final class ManagementLoops {
     private HttpServer listenBeside(HttpServerImpl first) {
         HttpServer server =
                 vertx.createHttpServer(optionsOf(first)).requestHandler(first.requestHandler());
-        Promise<HttpServer> listening = Promise.promise();
         // A server runs on the event loop that makes it listen.
-        vertx.createEventLoopContext().runOnContext(_ -> server.listen(listening));
-        return listening.future().toCompletionStage().toCompletableFuture().join();
+        Context loop = vertx.createEventLoopContext();
+        return CompletableFuture.supplyAsync(
+                        () -> server.listen(), task -> loop.runOnContext(_ -> task.run()))
+                .thenCompose(Future::toCompletionStage)
+                .join();
     }
 
     private static HttpServerOptions optionsOf(HttpServerImpl server) {
@@ -61,8 +66,9 @@ public final class ManagementLoops {
         }
     }
 
-    /// Leaves new connections to the first server. Existing ones stay until Quarkus closes that.
-    void stop(@Observes ShutdownEvent event) {
+    /// Quarkus closes only the first server, and the port stays open until all are closed. Runs
+    /// before the node begins to stop.
+    void stop(@Observes @Priority(0) ShutdownEvent event) {
         added.forEach(HttpServer::close);
     }
 }
