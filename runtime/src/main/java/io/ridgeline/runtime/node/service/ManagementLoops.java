@@ -22,6 +22,9 @@ import org.eclipse.microprofile.config.ConfigProvider;
 ///
 /// Vert.x lets further servers listen on the same address. They share the socket and the
 /// certificate of the first one, and take its new connections in turns.
+///
+/// Quarkus closes the first server before the node hands its partitions over. The others keep the
+/// port open meanwhile, so there is always at least one.
 @Singleton
 public final class ManagementLoops {
     /// The field of [HttpServerImpl] that has its settings. No method returns them.
@@ -39,7 +42,7 @@ public final class ManagementLoops {
         int loops =
                 ConfigProvider.getConfig().getValue("quarkus.grpc.server.instances", Integer.class);
         for (HttpServerImpl first : vertx.sharedHttpServers().values()) {
-            for (int i = 1; i < loops; i++) {
+            for (int i = 1; i < Math.max(2, loops); i++) {
                 added.add(listenBeside(first));
             }
         }
@@ -66,9 +69,8 @@ public final class ManagementLoops {
         }
     }
 
-    /// Quarkus closes only the first server, and the port stays open until all are closed. Runs
-    /// before the node begins to stop.
-    void stop(@Observes @Priority(0) ShutdownEvent event) {
+    /// Closes the port and its connections, once the node has stopped.
+    void stop(@Observes @Priority(Integer.MAX_VALUE) ShutdownEvent event) {
         added.forEach(HttpServer::close);
     }
 }
