@@ -5,6 +5,7 @@ import static io.ridgeline.it.wire.Http.problem;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.restassured.RestAssured;
 import io.restassured.response.Response;
 import io.ridgeline.it.process.LocalCluster;
 import io.ridgeline.it.process.TestEnvironment;
@@ -39,6 +40,27 @@ class HttpClusterIT {
             readsAtOtherNodesSeeEachWrite(nodes);
             anyNodeServesAMember(nodes);
             aReadThatFailsMidwayIsBrokenOff(cluster, nodes.getFirst());
+        }
+    }
+
+    /// The paused successor keeps the handover from ending.
+    @Test
+    void aStoppingNodeReportsThatItIsNotReadyAndStillServes() {
+        try (LocalCluster cluster =
+                LocalCluster.of(TestEnvironment.folder(HttpClusterIT.class, "stop"), 2).start()) {
+            int stopping = cluster.coordinatorOf(0);
+            Http node = new Http(cluster.node(stopping).managementPort());
+            append(node, "/streams/order", "key", "{'type':'Placed'}");
+            assertThat(node.types("/streams/order")).containsExactly("Placed");
+
+            cluster.pause(3 - stopping);
+            cluster.node(stopping).signal("TERM");
+            String probe = "http://127.0.0.1:" + node.port() + "/q/health/ready";
+            Awaitility.await()
+                    .atMost(Duration.ofMinutes(1))
+                    .pollInterval(Duration.ofMillis(10))
+                    .until(() -> RestAssured.get(probe).statusCode() == 503);
+            assertThat(node.types("/streams/order?consistency=local")).containsExactly("Placed");
         }
     }
 
