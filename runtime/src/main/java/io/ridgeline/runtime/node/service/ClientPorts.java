@@ -18,6 +18,8 @@ import jakarta.annotation.Priority;
 import jakarta.enterprise.event.Observes;
 import jakarta.inject.Singleton;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
 import org.eclipse.microprofile.config.ConfigProvider;
 
 /// Makes the connections to the gRPC port and to the management port count in the memory budget.
@@ -52,20 +54,26 @@ public final class ClientPorts {
     /// Begins to count new connections. Call it once both ports are bound. Neither server shows a
     /// connection before its first request, but both accept them on the same event loop.
     public void countConnections() {
+        for (Channel port : listening(vertx)) {
+            if (port.localAddress() instanceof InetSocketAddress address) {
+                port.pipeline().addFirst(new Admission(address.getPort() != grpcPort));
+            }
+        }
+    }
+
+    /// {@return the ports that are bound}
+    static List<Channel> listening(Vertx vertx) {
+        List<Channel> channels = new ArrayList<>();
         for (EventExecutor acceptor : ((VertxInternal) vertx).getAcceptorEventLoopGroup()) {
             SingleThreadEventLoop loop = (SingleThreadEventLoop) acceptor;
             var _ =
                     loop.submit(() ->
-                                    loop.registeredChannelsIterator().forEachRemaining(this::guard))
+                                    loop.registeredChannelsIterator()
+                                            .forEachRemaining(channels::add))
                             .syncUninterruptibly();
         }
-    }
-
-    private void guard(Channel port) {
-        if (port instanceof ServerChannel
-                && port.localAddress() instanceof InetSocketAddress address) {
-            port.pipeline().addFirst(new Admission(address.getPort() != grpcPort));
-        }
+        channels.removeIf(channel -> !(channel instanceof ServerChannel && channel.isActive()));
+        return channels;
     }
 
     /// Closes a new connection for which there is no memory.

@@ -2,7 +2,6 @@ package io.ridgeline.runtime.node.service;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.opentelemetry.api.trace.Tracer;
-import io.quarkus.grpc.runtime.GrpcServerRecorder;
 import io.quarkus.runtime.Quarkus;
 import io.quarkus.runtime.ShutdownEvent;
 import io.quarkus.runtime.StartupEvent;
@@ -27,6 +26,7 @@ import io.ridgeline.runtime.store.StoreCommands;
 import io.ridgeline.runtime.store.Stores;
 import io.ridgeline.runtime.thread.Threads;
 import io.smallrye.config.SmallRyeConfig;
+import io.vertx.core.Vertx;
 import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Singleton;
@@ -185,8 +185,9 @@ final class NodeBeans {
             Diagnostics diagnostics,
             AccessControl access,
             RetentionService retention,
-            ErasureService erasures) {
-        requireGrpcServer(node.configuration().values());
+            ErasureService erasures,
+            Vertx vertx) {
+        requireGrpcServer(vertx, node.configuration().values());
         diagnostics.start();
         node.configuration().warnings().forEach(LOG::warn);
 
@@ -199,9 +200,10 @@ final class NodeBeans {
         node.onFailure(failure -> Threads.start("shutdown", () -> shutDown(node, failure)));
     }
 
-    /// Quarkus only logs an error if the port was taken a moment ago.
-    private static void requireGrpcServer(RidgelineConfig config) {
-        if (GrpcServerRecorder.getVerticleCount() == 0) {
+    /// Quarkus only logs an error if the port was taken a moment ago, and counts all event loops
+    /// but one as started. It binds the management port later.
+    private static void requireGrpcServer(Vertx vertx, RidgelineConfig config) {
+        if (ClientPorts.listening(vertx).isEmpty()) {
             int port =
                     ConfigProvider.getConfig().getValue("quarkus.grpc.server.port", Integer.class);
             throw new IllegalStateException(
