@@ -55,6 +55,7 @@ import org.junit.jupiter.api.Test;
 class OrderIT {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int PARTITIONS = 6;
+    private static final int LARGE_CHARS_MIN = 100_000;
 
     private final Path folder = TestEnvironment.folder(OrderIT.class, "cluster");
     private final Context.CancellableContext calls = Context.ROOT.withCancellation();
@@ -135,17 +136,26 @@ class OrderIT {
                 Requests.append(event).toBuilder()
                         .setAfterOrdinal(chain.isEmpty() ? 0 : chain.getLast())
                         .build();
-        chain.add(eventually(() -> node.events().append(request)).getLastOrdinal());
+        // A forwarded append times out after two seconds, which a large event can take beside other
+        // tests. Its repeat gets the first result.
+        Set<Status.Code> repeated =
+                data.length() > LARGE_CHARS_MIN
+                        ? Set.of(Status.Code.UNAVAILABLE, Status.Code.DEADLINE_EXCEEDED)
+                        : Set.of(Status.Code.UNAVAILABLE);
+        chain.add(eventually(() -> node.events().append(request), repeated).getLastOrdinal());
     }
 
     /// Repeats a call that fails for the moment, as during a split or a takeover.
     private static <T> T eventually(Callable<T> call) {
+        return eventually(call, Set.of(Status.Code.UNAVAILABLE));
+    }
+
+    private static <T> T eventually(Callable<T> call, Set<Status.Code> repeated) {
         return Awaitility.await()
                 .atMost(PATIENCE)
                 .pollDelay(Duration.ZERO)
                 .pollInSameThread()
-                .ignoreExceptionsMatching(
-                        e -> Status.fromThrowable(e).getCode() == Status.Code.UNAVAILABLE)
+                .ignoreExceptionsMatching(e -> repeated.contains(Status.fromThrowable(e).getCode()))
                 .until(call, _ -> true);
     }
 
