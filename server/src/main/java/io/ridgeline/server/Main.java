@@ -155,8 +155,8 @@ public final class Main {
         return NodeExit.isSignalled() ? 0 : fail(thrown, json);
     }
 
-    /// Gives the gRPC port and the management port one event loop each for every two processors. A
-    /// single loop would leave a fifth of two processors idle.
+    /// Sets the number of event loops per port to half the number of processors. A machine with two
+    /// or three gets two loops, since a single one would be the bottleneck.
     private static void setEventLoops(int processors) {
         int ofPort = Math.clamp(processors / 2, Math.min(processors, 2), PORT_LOOPS_MAX);
         System.setProperty("io.ridgeline.grpc-loops", Integer.toString(ofPort));

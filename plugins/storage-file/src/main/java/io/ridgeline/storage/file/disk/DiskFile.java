@@ -37,7 +37,7 @@ public interface DiskFile extends AutoCloseable {
     /// @param arena ends the mapping when it is closed
     MemorySegment map(Arena arena) throws IOException;
 
-    /// {@return whether a mapping shows what is written to the file later} Otherwise it is a copy.
+    /// {@return whether a mapping reflects later writes to the file} Otherwise it is a snapshot.
     default boolean isMappingLive() {
         return false;
     }
