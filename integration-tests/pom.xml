@@ -105,7 +105,7 @@
       <artifactId>picocli</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Contains ZstdFrames. -->
+    <!-- Contains Frames. -->
     <dependency>
       <groupId>io.ridgeline</groupId>
       <artifactId>ridgeline-storage-file</artifactId>

@@ -58,7 +58,7 @@
             <configuration>
               <includes>
                 <include>io/ridgeline/storage/file/disk/SimulatedDisk*</include>
-                <include>io/ridgeline/storage/file/disk/ZstdFrames*</include>
+                <include>io/ridgeline/storage/file/packed/Frames*</include>
               </includes>
             </configuration>
           </execution>

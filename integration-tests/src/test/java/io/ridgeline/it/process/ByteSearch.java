@@ -1,7 +1,7 @@
 package io.ridgeline.it.process;
 
 import io.airlift.compress.zstd.ZstdInputStream;
-import io.ridgeline.storage.file.disk.ZstdFrames;
+import io.ridgeline.storage.file.packed.Frames;
 import io.ridgeline.storage.postgres.TestDatabase;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -31,7 +31,7 @@ public final class ByteSearch {
     /// {@return the paths of the files below a folder that contain one of some texts, also in
     /// packed segments}
     public static List<String> inFiles(Path folder, String... texts) {
-        return inFiles(folder, texts, ZstdFrames::withContent);
+        return inFiles(folder, texts, Frames::withContent);
     }
 
     /// {@return the same for the unpacked files of backups}

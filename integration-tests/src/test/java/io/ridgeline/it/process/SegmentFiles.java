@@ -1,6 +1,6 @@
 package io.ridgeline.it.process;
 
-import io.ridgeline.storage.file.disk.ZstdFrames;
+import io.ridgeline.storage.file.packed.Frames;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
@@ -67,7 +67,7 @@ public final class SegmentFiles {
         byte[] bytes = Files.readAllBytes(segment);
         String stored = text(bytes);
         return stored.startsWith(PACKED_MAGIC)
-                ? ZstdFrames.in(bytes).values().stream()
+                ? Frames.in(bytes).values().stream()
                         .map(SegmentFiles::text)
                         .collect(Collectors.joining())
                 : stored;

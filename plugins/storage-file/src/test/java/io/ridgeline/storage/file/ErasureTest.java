@@ -18,8 +18,8 @@ import io.ridgeline.spi.tck.TestEntries;
 import io.ridgeline.storage.file.disk.ChecksummedFile;
 import io.ridgeline.storage.file.disk.SimulatedDisk;
 import io.ridgeline.storage.file.disk.SimulatedDisk.Fault;
-import io.ridgeline.storage.file.disk.ZstdFrames;
 import io.ridgeline.storage.file.index.StoredPostings;
+import io.ridgeline.storage.file.packed.Frames;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -190,8 +190,7 @@ class ErasureTest {
         }
 
         String text(String path) {
-            return new String(
-                    ZstdFrames.withContent(disk.bytes(path)), StandardCharsets.ISO_8859_1);
+            return new String(Frames.withContent(disk.bytes(path)), StandardCharsets.ISO_8859_1);
         }
 
         List<String> segments() {
@@ -364,8 +363,8 @@ class ErasureTest {
         assertThat(packed.isDone()).isTrue();
         packed.assertNoTrace();
         packed.assertEntries();
-        var blocks = ZstdFrames.in(before);
-        var remaining = ZstdFrames.in(packed.disk.bytes(packed.segments().getFirst()));
+        var blocks = Frames.in(before);
+        var remaining = Frames.in(packed.disk.bytes(packed.segments().getFirst()));
         assertThat(blocks.keySet()).filteredOn(at -> !remaining.containsKey(at)).hasSize(2);
         assertThat(remaining.tailMap(before.length)).hasSize(2);
     }
@@ -379,7 +378,7 @@ class ErasureTest {
         String path = store.segments().getFirst();
         long length = store.disk.length(path);
         int block =
-                ZstdFrames.in(store.disk.bytes(path)).entrySet().stream()
+                Frames.in(store.disk.bytes(path)).entrySet().stream()
                         .filter(frame ->
                                 new String(frame.getValue(), StandardCharsets.ISO_8859_1)
                                         .contains("another 50"))
@@ -430,7 +429,7 @@ class ErasureTest {
         store.erase();
         String path = store.segments().getFirst();
         byte[] before = store.disk.bytes(path);
-        var frames = ZstdFrames.in(before);
+        var frames = Frames.in(before);
         int block =
                 frames.entrySet().stream()
                         .filter(frame ->

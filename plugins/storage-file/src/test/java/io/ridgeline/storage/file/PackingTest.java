@@ -15,7 +15,7 @@ import io.ridgeline.spi.storage.StorageException;
 import io.ridgeline.spi.tck.TestEntries;
 import io.ridgeline.storage.file.disk.ChecksummedFile;
 import io.ridgeline.storage.file.disk.SimulatedDisk;
-import io.ridgeline.storage.file.disk.ZstdFrames;
+import io.ridgeline.storage.file.packed.Frames;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -126,7 +126,7 @@ class PackingTest {
     /// {@return the entries of the block with an entry, which is damaged now}
     private List<Entry> damageBlockOf(Entry entry) {
         Map.Entry<Integer, byte[]> block =
-                ZstdFrames.in(disk.bytes(first())).entrySet().stream()
+                Frames.in(disk.bytes(first())).entrySet().stream()
                         .filter(frame -> text(frame.getValue()).contains(text(entry)))
                         .findFirst()
                         .orElseThrow();
@@ -198,7 +198,7 @@ class PackingTest {
     @Test
     void noFlippedBitOutsideOfBlocksCostsAnEntry() {
         pack();
-        var frames = ZstdFrames.in(disk.bytes(first()));
+        var frames = Frames.in(disk.bytes(first()));
         int firstOutline = frames.lowerKey(frames.lastKey());
         List<Long> offsets = new ArrayList<>(List.of(0L, 13L, 27L, 4_096L, 4_110L));
         for (long offset = firstOutline - 12L; offset < disk.length(first()); offset += 97) {

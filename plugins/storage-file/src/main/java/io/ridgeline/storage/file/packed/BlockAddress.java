@@ -54,11 +54,25 @@ public record BlockAddress(long key, long position, int length) {
     /// {@return the rows of an intact page}
     static List<BlockAddress> decode(ByteBuffer page) {
         List<BlockAddress> rows = new ArrayList<>(PAGE_ROWS);
-        while (page.remaining() > Seal.BYTES) {
-            rows.add(
-                    new BlockAddress(
-                            page.getLong(), Integer.toUnsignedLong(page.getInt()), page.getInt()));
+        for (int at = 0; at < page.limit() - Seal.BYTES; at += ROW_BYTES) {
+            rows.add(decode(page, at));
         }
         return rows;
+    }
+
+    /// {@return the row of an intact page whose block has a key} The page must not begin after it.
+    static BlockAddress find(ByteBuffer page, long key) {
+        int at = page.limit() - Seal.BYTES - ROW_BYTES;
+        while (page.getLong(at) > key) {
+            at -= ROW_BYTES;
+        }
+        return decode(page, at);
+    }
+
+    private static BlockAddress decode(ByteBuffer page, int at) {
+        return new BlockAddress(
+                page.getLong(at),
+                Integer.toUnsignedLong(page.getInt(at + Long.BYTES)),
+                page.getInt(at + Long.BYTES + Integer.BYTES));
     }
 }

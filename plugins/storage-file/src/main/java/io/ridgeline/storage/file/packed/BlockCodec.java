@@ -4,12 +4,16 @@ import io.airlift.compress.MalformedInputException;
 import io.airlift.compress.zstd.ZstdCompressor;
 import io.airlift.compress.zstd.ZstdDecompressor;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import org.jspecify.annotations.Nullable;
 
-/// Compresses blocks. A stored block is one zstd frame and its [Seal]. No block depends on another
-/// one or on a dictionary. Thread-safe.
+/// Compresses blocks. A stored block is one frame and its [Seal]. No block depends on another one
+/// or on a dictionary. Thread-safe.
+///
+/// Several entries form a [DeltaFrame], since a lookup decompresses all of them to get one.
+/// Anything that is only read as a whole gets a zstd frame, which is smaller and slower.
 final class BlockCodec {
     /// A decompressor has a buffer of 128 KiB, and virtual threads are too many to get one each.
     private static final BlockingQueue<ZstdDecompressor> IDLE = new ArrayBlockingQueue<>(16);
@@ -18,9 +22,23 @@ final class BlockCodec {
 
     /// {@return the stored form of a block}
     ///
+    /// @throws CompressionException if the result does not decompress to the entries
+    static ByteBuffer encode(long key, List<PackedRecord> records) throws CompressionException {
+        ByteBuffer content = PackedRecord.join(records);
+        if (records.size() == 1 || content.limit() > DeltaFrame.CONTENT_BYTES_MAX) {
+            return encodeWhole(key, content);
+        }
+        ByteBuffer frame =
+                ByteBuffer.allocate(DeltaEncoder.frameBytesMax(content.limit()) + Seal.BYTES);
+        DeltaEncoder.encode(content, frame);
+        return seal(key, frame, content);
+    }
+
+    /// {@return the stored form of bytes that are read as a whole}
+    ///
     /// @param content a whole buffer on the heap
     /// @throws CompressionException if the result does not decompress to the content
-    static ByteBuffer encode(long key, ByteBuffer content) throws CompressionException {
+    static ByteBuffer encodeWhole(long key, ByteBuffer content) throws CompressionException {
         ZstdCompressor zstd = new ZstdCompressor();
         int frameBytesMax = zstd.maxCompressedLength(content.limit());
         byte[] bytes = new byte[frameBytesMax + Seal.BYTES];
@@ -32,7 +50,12 @@ final class BlockCodec {
                         bytes,
                         0,
                         frameBytesMax);
-        ByteBuffer stored = Seal.close(ByteBuffer.wrap(bytes).position(length), key);
+        return seal(key, ByteBuffer.wrap(bytes).position(length), content);
+    }
+
+    private static ByteBuffer seal(long key, ByteBuffer frame, ByteBuffer content)
+            throws CompressionException {
+        ByteBuffer stored = Seal.close(frame, key);
         // All replicas would repeat a defect of the compressor, and the original is deleted.
         if (!content.equals(decode(key, stored))) {
             throw new CompressionException();
@@ -45,6 +68,12 @@ final class BlockCodec {
         if (!Seal.isIntact(stored, key)) {
             return null;
         }
+        return stored.getInt(0) == DeltaFrame.MAGIC
+                ? DeltaFrame.decode(stored.array(), stored.arrayOffset())
+                : decodeZstd(stored);
+    }
+
+    private static @Nullable ByteBuffer decodeZstd(ByteBuffer stored) {
         ZstdDecompressor idle = IDLE.poll();
         ZstdDecompressor zstd = idle == null ? new ZstdDecompressor() : idle;
         try {

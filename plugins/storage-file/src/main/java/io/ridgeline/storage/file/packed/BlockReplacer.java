@@ -68,7 +68,7 @@ public final class BlockReplacer {
     public void replace(BlockAddress old, List<PackedRecord> records) throws IOException {
         int length = 0;
         if (!records.isEmpty()) {
-            ByteBuffer stored = BlockCodec.encode(old.key(), PackedRecord.join(records));
+            ByteBuffer stored = BlockCodec.encode(old.key(), records);
             length = stored.limit();
             if (end + length > FILE_BYTES_MAX) {
                 throw new IOException("a packed segment has no room for further blocks");

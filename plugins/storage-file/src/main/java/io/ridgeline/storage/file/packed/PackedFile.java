@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// file       label, label at offset 4096, blocks, tables, 4096 zeros, tables, replacement blocks
 /// label      u32 magic, u64 position of the tables, u32 number of blocks, u32 length of the
 ///            outline, u32 length of all entries, seal
-/// block      zstd frame with consecutive entries of one log, seal
+/// block      frame with consecutive entries of one log, seal; see BlockCodec
 /// tables     root, outline, pages of the directory
 /// root       u64 first key of each page, seal
 /// outline    zstd frame with all that the segment has besides entries, seal
@@ -37,6 +37,8 @@ public final class PackedFile {
     ///
     /// @param copy the copy that was read
     record Page(int copy, List<BlockAddress> rows) {}
+
+    private record StoredPage(int copy, ByteBuffer bytes) {}
 
     private PackedFile(ByteSource file, Label label, long[] firstKeys) {
         this.file = file;
@@ -156,12 +158,20 @@ public final class PackedFile {
 
     /// {@return a page; with one row that [is lost][BlockAddress#isLost] if it is damaged}
     Page page(int number) throws IOException {
+        StoredPage stored = storedPage(number);
+        return stored == null
+                ? lostPage(number)
+                : new Page(stored.copy, BlockAddress.decode(stored.bytes));
+    }
+
+    /// {@return an intact copy of a page; null if there is none}
+    private @Nullable StoredPage storedPage(int number) throws IOException {
         IOException failure = null;
         for (int copy : PAGE_COPIES) {
             try {
                 ByteBuffer page = read(file, label.pageAt(copy, number), label.pageBytes(number));
                 if (Seal.isIntact(page, firstKeys[number])) {
-                    return new Page(copy, BlockAddress.decode(page));
+                    return new StoredPage(copy, page);
                 }
             } catch (IOException e) {
                 failure = e;
@@ -170,7 +180,7 @@ public final class PackedFile {
         if (failure != null) {
             throw failure;
         }
-        return lostPage(number);
+        return null;
     }
 
     /// {@return the number of the page whose range has a key; −1 if all keys are higher}
@@ -185,15 +195,10 @@ public final class PackedFile {
     public List<PackedRecord> blockWith(int logId, int offset) throws IOException {
         long key = BlockAddress.key(logId, offset);
         int number = pageOf(key);
-        if (number >= 0) {
-            for (BlockAddress row : page(number).rows.reversed()) {
-                if (row.key() <= key) {
-                    List<PackedRecord> records = row.logId() == logId ? records(row) : null;
-                    return records == null ? List.of() : records;
-                }
-            }
-        }
-        return List.of();
+        StoredPage page = number < 0 ? null : storedPage(number);
+        BlockAddress row = page == null ? null : BlockAddress.find(page.bytes, key);
+        List<PackedRecord> records = row != null && row.logId() == logId ? records(row) : null;
+        return records == null ? List.of() : records;
     }
 
     /// {@return the entries of a block; null if it is damaged}

@@ -15,7 +15,7 @@ import java.util.TreeMap;
 /// of them would otherwise decompress all blocks.
 public final class PackedWriter {
     /// The length of a block's entries, unless it has only one. A lookup decompresses all of them.
-    private static final int BLOCK_BYTES = 4 << 10;
+    private static final int BLOCK_BYTES = 6 << 10;
 
     private static final int BUFFER_BYTES = 64 << 10;
 
@@ -68,7 +68,7 @@ public final class PackedWriter {
     private void end(int logId, OpenBlock block) throws IOException {
         if (block.bytes > 0) {
             long key = BlockAddress.key(logId, block.records.getFirst().offset());
-            addBlock(key, BlockCodec.encode(key, PackedRecord.join(block.records)));
+            addBlock(key, BlockCodec.encode(key, block.records));
             block.records.clear();
             block.bytes = 0;
         }
@@ -109,7 +109,7 @@ public final class PackedWriter {
             end(each.getKey(), each.getValue());
         }
         directory.sort(Comparator.comparingLong(BlockAddress::key));
-        ByteBuffer stored = BlockCodec.encode(PackedFile.OUTLINE_KEY, outline);
+        ByteBuffer stored = BlockCodec.encodeWhole(PackedFile.OUTLINE_KEY, outline);
         Label label =
                 new Label(
                         writtenEnd + buffer.position(),

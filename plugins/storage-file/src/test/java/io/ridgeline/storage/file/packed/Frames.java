@@ -1,4 +1,4 @@
-package io.ridgeline.storage.file.disk;
+package io.ridgeline.storage.file.packed;
 
 import io.airlift.compress.MalformedInputException;
 import io.airlift.compress.zstd.ZstdDecompressor;
@@ -8,12 +8,12 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /// Finds compressed data in a file without knowing its format, so also blocks that it does not use.
-public final class ZstdFrames {
-    private static final int MAGIC = 0x28_B5_2F_FD;
+public final class Frames {
+    private static final int ZSTD_MAGIC = 0x28_B5_2F_FD;
     private static final int HEADER_BYTES_MAX = 18;
     private static final int CONTENT_BYTES_MAX = 17 << 20;
 
-    private ZstdFrames() {}
+    private Frames() {}
 
     /// {@return the content of each readable frame, by its offset}
     public static NavigableMap<Integer, byte[]> in(byte[] file) {
@@ -21,7 +21,14 @@ public final class ZstdFrames {
         ByteBuffer bytes = ByteBuffer.wrap(file);
         ZstdDecompressor zstd = new ZstdDecompressor();
         for (int at = 0; at + HEADER_BYTES_MAX <= file.length; at++) {
-            if (file[at] == MAGIC >>> 24 && bytes.getInt(at) == MAGIC) {
+            if (file[at] == DeltaFrame.MAGIC >>> 24 && bytes.getInt(at) == DeltaFrame.MAGIC) {
+                ByteBuffer content = DeltaFrame.decode(file, at);
+                if (content != null) {
+                    byte[] copy = new byte[content.limit()];
+                    content.get(copy);
+                    frames.put(at, copy);
+                }
+            } else if (file[at] == ZSTD_MAGIC >>> 24 && bytes.getInt(at) == ZSTD_MAGIC) {
                 try {
                     long size = ZstdDecompressor.getDecompressedSize(file, at, HEADER_BYTES_MAX);
                     byte[] content = new byte[Math.clamp(size, 0, CONTENT_BYTES_MAX)];
@@ -37,7 +44,8 @@ public final class ZstdFrames {
         return frames;
     }
 
-    /// {@return the length of a frame with a checksum, a content size and no dictionary (RFC 8878)}
+    /// {@return the length of a zstd frame with a checksum, a content size and no dictionary (RFC
+    /// 8878)}
     private static int frameBytes(ByteBuffer file, int start) {
         int descriptor = file.get(start + 4) & 0xFF;
         boolean isSingleSegment = (descriptor & 0x20) != 0;

@@ -1,0 +1,168 @@
+package io.ridgeline.storage.file.packed;
+
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/// The compressed form of several similar entries, which [DeltaEncoder] writes (decision 66).
+///
+/// It is a variant of LZ77 without entropy coding, so no tables have to be built to read it. Most
+/// instructions copy from the *reference*: the content at the distance of the last jump, which is
+/// usually the same field of an earlier entry.
+///
+/// ```
+/// frame     u32 magic, u16 length of the content, instructions
+/// literals  000nnnnn, n bytes
+/// digits    001nnnnn, half bytes: copies n bytes, but replaces each of 0-9 and a-f by the next
+///           half byte, the upper one first
+/// jump      01nnnnnn, zigzag varint change of the distance: then copies n bytes
+/// copy      1llnnnnn, l literal bytes: then copies n bytes
+/// ```
+///
+/// The bits `n` hold the length minus 1. If all are set, a varint with the rest of the length
+/// follows them. The distance is 0 at first, and a copy may overlap its result.
+final class DeltaFrame {
+    static final int MAGIC = 0x52_4C_44_31;
+    static final int HEADER_BYTES = Integer.BYTES + Character.BYTES;
+    static final int CONTENT_BYTES_MAX = Character.MAX_VALUE;
+
+    static final int LITERALS = 0x00;
+    static final int DIGITS = 0x20;
+    static final int JUMP = 0x40;
+    static final int COPY = 0x80;
+
+    static final int LENGTH_BITS = 5;
+    static final int LENGTH_MASK = (1 << LENGTH_BITS) - 1;
+    static final int JUMP_LENGTH_MASK = JUMP - 1;
+    static final int COPY_LITERALS_MAX = 3;
+
+    private static final byte[] HEX = "0123456789abcdef".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] VALUES = new byte[1 << Byte.SIZE];
+
+    static {
+        Arrays.fill(VALUES, (byte) -1);
+        for (int value = 0; value < HEX.length; value++) {
+            VALUES[HEX[value]] = (byte) value;
+        }
+    }
+
+    private static final VarHandle LONGS =
+            MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+
+    /// Short copies take this many bytes, whatever their length, so the content has room for them.
+    private static final int STRIDE_BYTES = 4 * Long.BYTES;
+
+    private final byte[] in;
+    private final byte[] content;
+    private int next;
+
+    private DeltaFrame(byte[] in, int next, int contentBytes) {
+        this.in = in;
+        this.next = next;
+        content = new byte[contentBytes + STRIDE_BYTES];
+    }
+
+    /// {@return the value of a hexadecimal digit in lower case; −1 for any other byte}
+    static int digitValue(byte character) {
+        return VALUES[character & 0xFF];
+    }
+
+    /// {@return eight bytes, the first of them as the lowest}
+    static long longAt(byte[] bytes, int offset) {
+        return (long) LONGS.get(bytes, offset);
+    }
+
+    /// {@return the content of the frame at an offset; null if the bytes are not a frame}
+    ///
+    /// @param in has at least three more bytes after the frame
+    static @Nullable ByteBuffer decode(byte[] in, int offset) {
+        try {
+            ByteBuffer header = ByteBuffer.wrap(in, offset, HEADER_BYTES);
+            return header.getInt() == MAGIC
+                    ? new DeltaFrame(in, offset + HEADER_BYTES, header.getChar()).decode()
+                    : null;
+        } catch (IndexOutOfBoundsException _) {
+            return null;
+        }
+    }
+
+    private ByteBuffer decode() {
+        int contentBytes = content.length - STRIDE_BYTES;
+        int distance = 0;
+        int end = 0;
+        while (end < contentBytes) {
+            int instruction = in[next++] & 0xFF;
+            int length;
+            if (instruction >= COPY) {
+                length = length(instruction, LENGTH_MASK);
+                content[end] = in[next];
+                content[end + 1] = in[next + 1];
+                content[end + 2] = in[next + 2];
+                int literals = (instruction >> LENGTH_BITS) & COPY_LITERALS_MAX;
+                next += literals;
+                end += literals;
+                copy(end, distance, length);
+            } else if (instruction >= JUMP) {
+                length = length(instruction, JUMP_LENGTH_MASK);
+                int zigzag = varint();
+                distance += (zigzag >>> 1) ^ -(zigzag & 1);
+                copy(end, distance, length);
+            } else if (instruction >= DIGITS) {
+                length = length(instruction, LENGTH_MASK);
+                copyWithDigits(end, distance, length);
+            } else {
+                length = length(instruction, LENGTH_MASK);
+                System.arraycopy(in, next, content, end, length);
+                next += length;
+            }
+            end += length;
+        }
+        return ByteBuffer.wrap(content, 0, contentBytes);
+    }
+
+    private int length(int instruction, int mask) {
+        int bits = instruction & mask;
+        return 1 + (bits < mask ? bits : mask + (varint() & CONTENT_BYTES_MAX));
+    }
+
+    private int varint() {
+        int value = in[next++];
+        if (value < 0) {
+            value = (value & 0x7F) | (in[next++] << 7);
+        }
+        return value < 0 ? (value & 0x3FFF) | (in[next++] << 14) : value;
+    }
+
+    private void copy(int to, int distance, int length) {
+        int from = to - distance;
+        if (length > distance) {
+            for (int i = 0; i < length; i++) {
+                content[to + i] = content[from + i];
+            }
+        } else if (length > STRIDE_BYTES) {
+            System.arraycopy(content, from, content, to, length);
+        } else {
+            for (int i = 0; i < STRIDE_BYTES; i += Long.BYTES) {
+                LONGS.set(content, to + i, longAt(content, from + i));
+            }
+        }
+    }
+
+    private void copyWithDigits(int to, int distance, int length) {
+        int half = 2 * next;
+        for (int at = to; at < to + length; at++) {
+            byte character = content[at - distance];
+            if (digitValue(character) >= 0) {
+                int shift = 4 * (~half & 1);
+                character = HEX[(in[half >> 1] >> shift) & 0xF];
+                half++;
+            }
+            content[at] = character;
+        }
+        next = (half + 1) >> 1;
+    }
+}

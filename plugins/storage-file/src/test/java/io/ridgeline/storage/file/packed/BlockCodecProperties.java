@@ -1,0 +1,124 @@
+package io.ridgeline.storage.file.packed;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+class BlockCodecProperties {
+    private static final long KEY = 7;
+    private static final String[] ALPHABETS = {"0", "01", "0123456789abcdef-", "09afAFg:"};
+
+    @Test
+    void anyContentComesBackUnchanged() {
+        for (int seed = 0; seed < 3_000; seed++) {
+            SplittableRandom random = new SplittableRandom(seed);
+            int length = seed % 100 == 0 ? DeltaFrame.CONTENT_BYTES_MAX : random.nextInt(seed + 1);
+            byte[] content = content(random, length);
+
+            assertThat(DeltaFrame.decode(frame(content), 0))
+                    .as("seed %d", seed)
+                    .isEqualTo(ByteBuffer.wrap(content));
+        }
+    }
+
+    @Test
+    void damagedFramesAreReadWithoutAnException() {
+        for (int seed = 0; seed < 3_000; seed++) {
+            SplittableRandom random = new SplittableRandom(seed);
+            byte[] frame = frame(content(random, 500));
+            frame[random.nextInt(frame.length)] = (byte) random.nextInt();
+
+            assertThatCode(() -> DeltaFrame.decode(frame, 0))
+                    .as("seed %d", seed)
+                    .doesNotThrowAnyException();
+        }
+    }
+
+    /// The bytes are stored data, so their meaning must never change.
+    @Test
+    void eachInstructionHasItsDocumentedMeaning() {
+        ByteBuffer frame = ByteBuffer.allocate(40).put(ascii("RLD1")).putChar((char) 84);
+        frame.put((byte) 0b000_00101).put(ascii("x1-2f;"));
+        frame.put((byte) 0b01_000000).put((byte) 12);
+        frame.put((byte) 0b001_00011).put((byte) 0xA0).put((byte) 0x90);
+        frame.put((byte) 0b1_10_00010).put(ascii("!y"));
+        frame.put((byte) 0b01_111111).put((byte) 4).put((byte) 9);
+
+        assertThat(DeltaFrame.decode(frame.array(), 0))
+                .isEqualTo(ByteBuffer.wrap(ascii("x1-2f;xa-09!ya-0" + "0".repeat(68))));
+    }
+
+    @Test
+    void anIdInTextTakesLittleMoreThanItsBits() throws IOException {
+        SplittableRandom random = new SplittableRandom(1);
+        List<PackedRecord> records = new ArrayList<>();
+        for (int i = 0; i < 100; i++) {
+            UUID id = new UUID(random.nextLong(), random.nextLong());
+            records.add(
+                    new PackedRecord(i, ByteBuffer.wrap(ascii("{\"orderId\":\"" + id + "\"}"))));
+        }
+
+        assertThat(BlockCodec.encode(KEY, records).limit()).isLessThan(100 * 21);
+    }
+
+    @Test
+    void blocksOfAnySizeComeBackUnchanged() throws IOException {
+        SplittableRandom random = new SplittableRandom(1);
+        for (int count : new int[] {1, 2, 100}) {
+            List<PackedRecord> records = new ArrayList<>();
+            for (int i = 0; i < count; i++) {
+                records.add(new PackedRecord(i, ByteBuffer.wrap(content(random, 1_000))));
+            }
+
+            assertThat(BlockCodec.decode(KEY, BlockCodec.encode(KEY, records)))
+                    .isEqualTo(PackedRecord.join(records));
+        }
+    }
+
+    private static byte[] frame(byte[] content) {
+        ByteBuffer out = ByteBuffer.allocate(DeltaEncoder.frameBytesMax(content.length));
+        DeltaEncoder.encode(ByteBuffer.wrap(content), out);
+        return Arrays.copyOf(out.array(), out.position() + Seal.BYTES);
+    }
+
+    /// {@return random bytes, texts of few characters, and earlier parts with other digits}
+    private static byte[] content(SplittableRandom random, int length) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        while (out.size() < length) {
+            byte[] part =
+                    new byte[1 + random.nextInt(1 << random.nextInt(length > 9_999 ? 16 : 9))];
+            random.nextBytes(part);
+            int kind = random.nextInt(4);
+            if (kind == 0) {
+                String alphabet = ALPHABETS[random.nextInt(ALPHABETS.length)];
+                for (int i = 0; i < part.length; i++) {
+                    part[i] = (byte) alphabet.charAt(random.nextInt(alphabet.length()));
+                }
+            } else if (kind > 1 && out.size() > 0) {
+                int from = random.nextInt(out.size());
+                part = Arrays.copyOfRange(out.toByteArray(), from, from + part.length);
+                for (int i = 0; kind == 3 && i < part.length; i++) {
+                    if (DeltaFrame.digitValue(part[i]) >= 0) {
+                        part[i] = (byte) Character.forDigit(random.nextInt(16), 16);
+                    }
+                }
+            }
+            out.writeBytes(part);
+        }
+        return Arrays.copyOf(out.toByteArray(), length);
+    }
+
+    private static byte[] ascii(String text) {
+        return text.getBytes(StandardCharsets.US_ASCII);
+    }
+}
