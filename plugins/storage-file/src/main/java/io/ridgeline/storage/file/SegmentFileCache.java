@@ -14,6 +14,7 @@ import io.ridgeline.storage.file.segment.Location;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
+import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -31,7 +32,8 @@ import org.jspecify.annotations.Nullable;
 /// of one partition are scattered, and a system call for each of them would cost more than all
 /// other work (decision 12).
 final class SegmentFileCache implements AutoCloseable {
-    private static final int FILES_MAX = 256;
+    /// The files that stay open even if the process has no descriptors to spare.
+    static final int FILES_MIN = 256;
 
     /// A result with this many entries, at this mean distance or less, is a part of a scan. The
     /// entries between them belong to other partitions, whose readers will need them, too.
@@ -67,8 +69,8 @@ final class SegmentFileCache implements AutoCloseable {
         final @Nullable PackedFile packed;
 
         /// The small block that was read last. Callers that go through a log entry by entry need it
-        /// again.
-        volatile @Nullable Block lastBlock;
+        /// again at once. Thousands of open files must not keep one each in memory.
+        volatile WeakReference<@Nullable Block> lastBlock = new WeakReference<>(null);
 
         final Mapping mapping = new Mapping();
         volatile @Nullable MemorySegment mapped;
@@ -127,7 +129,7 @@ final class SegmentFileCache implements AutoCloseable {
         }
 
         List<PackedRecord> readBlock(int logId, int offset, boolean isScan) throws IOException {
-            Block last = lastBlock;
+            Block last = lastBlock.get();
             if (last != null && last.covers(logId, offset)) {
                 return last.records;
             }
@@ -137,7 +139,9 @@ final class SegmentFileCache implements AutoCloseable {
                             : packed.through((to, at) -> readStored(to, at, isScan))
                                     .blockWith(logId, offset);
             // A large entry has a block for itself.
-            lastBlock = records.size() > 1 ? new Block(logId, records) : null;
+            if (records.size() > 1) {
+                lastBlock = new WeakReference<>(new Block(logId, records));
+            }
             return records;
         }
 
@@ -192,6 +196,7 @@ final class SegmentFileCache implements AutoCloseable {
     /// The open files, least recently used first.
     private final Map<Long, OpenFile> files = new LinkedHashMap<>(16, 0.75f, true);
 
+    private int filesMax = FILES_MIN;
     private boolean closed;
 
     /// @param openSegment the number of the segment that is being written; 0 to map none
@@ -378,16 +383,19 @@ final class SegmentFileCache implements AutoCloseable {
                         CompactedFile.open(disk, segment.path(folder), segment.salt()),
                         segment.salt());
         if (!file.isInDoubt) {
-            closeUnused();
+            makeRoom();
             files.put(number, file);
         }
         return file;
     }
 
-    /// Closes files until there is room for another one.
-    private void closeUnused() {
+    /// Makes room for another file: raises the limit if possible, and otherwise closes files.
+    private void makeRoom() {
+        if (files.size() >= filesMax && disk.takeSpareDescriptor()) {
+            filesMax++;
+        }
         Iterator<OpenFile> eldest = files.values().iterator();
-        while (files.size() >= FILES_MAX && eldest.hasNext()) {
+        while (files.size() >= filesMax && eldest.hasNext()) {
             OpenFile file = eldest.next();
             if (file.users == 0) {
                 file.close();

@@ -16,6 +16,8 @@ import java.util.Arrays;
 import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class SegmentFileCacheTest {
@@ -104,6 +106,33 @@ class SegmentFileCacheTest {
             truncate(8192);
             assertThatThrownBy(() -> read(files, 32 << 10, 4096)).isInstanceOf(IOException.class);
             assertThat(read(files, 4096, 2)).containsExactly(7, 7);
+        }
+    }
+
+    /// A file that stays open can still be read after it was deleted.
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void moreFilesStayOpenOnlyWhileThereAreSpareDescriptors() throws IOException {
+        try (SegmentFileCache files = files(0)) {
+            read(files, 0, 1);
+            Files.delete(file);
+            openOthers(files, 2, SegmentFileCache.FILES_MIN);
+            assertThat(read(files, 0, 1)).containsExactly(7);
+
+            while (disk.takeSpareDescriptor()) {
+                // Other buckets take the rest.
+            }
+            openOthers(files, 1_000, SegmentFileCache.FILES_MIN + 1);
+            assertThatThrownBy(() -> read(files, 0, 1)).isInstanceOf(IOException.class);
+        }
+    }
+
+    private void openOthers(SegmentFileCache files, int first, int count) throws IOException {
+        for (int number = first; number < first + count; number++) {
+            Manifest.Segment other = new Manifest.Segment(number, 0);
+            Files.write(folder.resolve(other.path("b")), new byte[1]);
+            files.add(other);
+            files.read(Location.of(number, 0), 1);
         }
     }
 

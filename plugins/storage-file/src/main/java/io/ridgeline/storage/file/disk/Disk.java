@@ -48,6 +48,11 @@ public interface Disk {
         return Long.MAX_VALUE;
     }
 
+    /// {@return whether the process can afford to keep one more file open and mapped, for good}
+    default boolean takeSpareDescriptor() {
+        return false;
+    }
+
     /// {@return the time of a monotonic clock with no fixed origin, for retries and background
     /// work}
     long nanoTime();

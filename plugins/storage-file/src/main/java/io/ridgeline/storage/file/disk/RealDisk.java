@@ -22,6 +22,9 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// A folder in the file system of the machine.
@@ -30,12 +33,37 @@ public final class RealDisk implements Disk {
     /// closes any channel of the file, so a second attempt must not even open it.
     private static final Set<Path> LOCKED = ConcurrentHashMap.newKeySet();
 
+    /// Linux permits 65,530 mappings by default, which the JVM and the indexes need, too.
+    private static final int SPARE_DESCRIPTORS_MAX = 4_096;
+
+    private static final Pattern OPEN_FILES_LIMIT = Pattern.compile("Max open files +(\\d+)");
+
     private final Path root;
+    private final Semaphore spareDescriptors = new Semaphore(spareDescriptors());
 
     /// @param root the folder of the storage, which is created if it does not exist
     public RealDisk(Path root) throws IOException {
         this.root = root;
         Files.createDirectories(root);
+    }
+
+    /// {@return an eighth of the files that the process may open} Connections need the rest.
+    private static int spareDescriptors() {
+        try {
+            Matcher limit =
+                    OPEN_FILES_LIMIT.matcher(Files.readString(Path.of("/proc/self/limits")));
+            return limit.find()
+                    ? Math.clamp(Long.parseLong(limit.group(1)) / 8, 0, SPARE_DESCRIPTORS_MAX)
+                    : 0;
+        } catch (IOException _) {
+            // Only Linux has that file.
+            return 0;
+        }
+    }
+
+    @Override
+    public boolean takeSpareDescriptor() {
+        return spareDescriptors.tryAcquire();
     }
 
     @Override
