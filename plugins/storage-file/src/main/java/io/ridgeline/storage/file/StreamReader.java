@@ -95,7 +95,17 @@ final class StreamReader {
 
     /// {@return the last version of a stream; −1 if it has no events}
     long lastVersion(StreamKey stream) {
-        List<Entry> last = readBackward(stream, Long.MAX_VALUE, Long.MAX_VALUE, 1);
+        Postings end = index.searches().findStreamEnd(stream);
+        if (end.count() == 0) {
+            return -1;
+        }
+        Page page = new Page(stream, Long.MAX_VALUE, 1);
+        page.addAll(end);
+        // Another stream with the same hash can hide the end, which may then be in any run.
+        List<Entry> last =
+                page.beginsAt(end.version(0))
+                        ? page.entries
+                        : readBackward(stream, Long.MAX_VALUE, Long.MAX_VALUE, 1);
         return last.isEmpty() ? -1L : nextVersion(last.getFirst(), stream) - 1;
     }
 
@@ -145,6 +155,14 @@ final class StreamReader {
 
         boolean hasRoom() {
             return entries.isEmpty() || bytes < bytesMax;
+        }
+
+        boolean beginsAt(long version) {
+            return !entries.isEmpty()
+                    && entries.getFirst()
+                                    .transaction()
+                                    .firstVersion(placeOf(stream, entries.getFirst()))
+                            == version;
         }
 
         void add(Entry entry) {

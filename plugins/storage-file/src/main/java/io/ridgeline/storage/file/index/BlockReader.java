@@ -136,6 +136,11 @@ final class BlockReader implements AutoCloseable {
         return rowCount;
     }
 
+    /// {@return the number of keys that the Bloom filter has room for}
+    long keysMax() {
+        return BloomFilter.keysIn(filterBlocks);
+    }
+
     long blockCount() {
         return blockCount;
     }

@@ -28,7 +28,12 @@ final class BloomFilter {
 
     /// {@return the number of blocks for a number of keys}
     static long blocksFor(long keys) {
-        return keys / BLOCK_KEYS + 1;
+        return Math.max(1, Math.ceilDiv(keys, BLOCK_KEYS));
+    }
+
+    /// {@return the number of keys that a number of blocks have room for}
+    static long keysIn(long blocks) {
+        return blocks * BLOCK_KEYS;
     }
 
     private static long block(long key, long blocks) {

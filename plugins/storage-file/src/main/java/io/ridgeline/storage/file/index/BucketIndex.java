@@ -238,6 +238,25 @@ public final class BucketIndex implements AutoCloseable {
         return found;
     }
 
+    /// {@return the postings of a stream's key with the highest version, apart from those in runs
+    /// before the newest one that has the key}
+    Postings findLast(long key, int logId) {
+        Postings found = new Postings();
+        SortedRunSet current;
+        synchronized (lock) {
+            current = runs.retain();
+            for (MemTable table : memTables) {
+                table.postings(PostingKind.STREAMS)
+                        .postingsUpTo(key, logId, Long.MAX_VALUE, 1, found);
+            }
+        }
+        try (current) {
+            current.findLast(key, logId, found);
+        }
+        found.sort(false, 1);
+        return found;
+    }
+
     /// {@return at least the first `max` entries with a term from an index on, in no particular
     /// order}
     Postings findTerm(long key, int logId, long firstIndex, int max) {

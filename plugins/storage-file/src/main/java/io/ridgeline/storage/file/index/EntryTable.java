@@ -47,6 +47,10 @@ final class EntryTable implements AutoCloseable {
     record Range(
             int logId, long firstIndex, long lastIndex, long firstSequence, long nextSequence) {
         static final int BYTES = 36;
+
+        boolean contains(long index) {
+            return index >= firstIndex && index <= lastIndex;
+        }
     }
 
     EntryTable(Disk disk, String path) throws IOException {

@@ -4,6 +4,7 @@ import io.ridgeline.spi.storage.EntryKind;
 import io.ridgeline.storage.file.disk.Disk;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -15,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 final class IndexFlush {
     /// The average number of filter keys that are sorted at a time, which limits the memory.
     private static final int SORTED_KEYS = 1 << 16;
+
+    /// The upper bits of filter keys by which the distinct ones are counted.
+    private static final int SEEN_BITS = 18;
 
     private final Map<Integer, LogTail> tails = new HashMap<>();
     private List<MemTable> tables = List.of();
@@ -108,8 +112,8 @@ final class IndexFlush {
             tables.forEach(table -> packed.addAll(table.packed(this::contains)));
         }
         PackedTerms.Merger merger = new PackedTerms.Merger(packed);
-        long rows = postings.count() + packed.stream().mapToLong(PackedTerms::count).sum();
-        try (PostingTable.Writer out = new PostingTable.Writer(disk, path, kind, rows)) {
+        long keys = postings.keyCount() + packed.stream().mapToLong(PackedTerms::count).sum();
+        try (PostingTable.Writer out = new PostingTable.Writer(disk, path, kind, keys)) {
             for (int i = 0; i < postings.count(); i++) {
                 merger.writeBefore(postings.key(i), postings.second(i), out);
                 out.add(postings.key(i), postings.second(i), postings.third(i));
@@ -126,10 +130,16 @@ final class IndexFlush {
     /// Sorts the keys in slices, by their upper bits.
     private void writeFilters(Disk disk, String path, PostingSorter sorter) throws IOException {
         long[] rows = {0};
-        forEachFilterKey((_, _) -> rows[0]++);
+        BitSet seen = new BitSet(1 << SEEN_BITS);
+        forEachFilterKey((key, _) -> {
+            rows[0]++;
+            seen.set((int) (key >>> (Long.SIZE - SEEN_BITS)));
+        });
+        // Few keys rarely share a bit.
+        long keys = seen.cardinality() < (1 << SEEN_BITS) / 8 ? seen.cardinality() : rows[0];
         long slices = rows[0] / SORTED_KEYS + 1;
         try (PostingTable.Writer out =
-                new PostingTable.Writer(disk, path, PostingKind.FILTERS, rows[0])) {
+                new PostingTable.Writer(disk, path, PostingKind.FILTERS, keys)) {
             for (long slice = 0; slice < slices; slice++) {
                 long wanted = slice;
                 sorter.clear();

@@ -117,6 +117,12 @@ public final class LogSearches {
         return bucket.find(PostingKind.STREAMS, keyOf(stream), logId, version, ascending, max);
     }
 
+    /// {@return the entries that are probably the last of a stream; none if it has no events} They
+    /// may all belong to another stream with the same hash.
+    public Postings findStreamEnd(StreamKey stream) {
+        return bucket.findLast(keyOf(stream), logId);
+    }
+
     /// {@return the plan for the next page of a search, by log index; null if its range has no
     /// events}
     public @Nullable SearchPlan plan(Search search, long lastIndex) {

@@ -40,6 +40,15 @@ final class PostingSorter {
         return count;
     }
 
+    /// {@return the number of distinct keys, once the rows are sorted}
+    int keyCount() {
+        int distinct = 0;
+        for (int row = 0; row < count; row++) {
+            distinct += row == 0 || keys[row] != keys[row - 1] ? 1 : 0;
+        }
+        return distinct;
+    }
+
     long key(int row) {
         return keys[row];
     }

@@ -52,6 +52,11 @@ final class PostingTable implements AutoCloseable {
         return blocks.rowCount();
     }
 
+    /// {@return about the number of distinct keys, or more}
+    long keysMax() {
+        return Math.min(blocks.keysMax(), rowCount());
+    }
+
     long fileBytes() {
         return blocks.fileBytes();
     }
@@ -114,7 +119,7 @@ final class PostingTable implements AutoCloseable {
             Cursor cursor = new Cursor(block);
             boolean isFirstRow = true;
             boolean beginsBefore = false;
-            while (cursor.nextInBlock()) {
+            while (cursor.nextInBlock() && Long.compareUnsigned(cursor.key, stored) <= 0) {
                 beginsBefore |= isFirstRow && Long.compareUnsigned(cursor.key, stored) < 0;
                 isFirstRow = false;
                 if (cursor.key == stored && cursor.second <= version) {
@@ -237,10 +242,12 @@ final class PostingTable implements AutoCloseable {
         private boolean hasFilteredKey;
         private long lastFilteredKey;
 
-        Writer(Disk disk, String path, PostingKind kind, long rowsMax) throws IOException {
+        /// @param keysMax the number of distinct keys for which the Bloom filter is made; more keys
+        ///   only make it less selective
+        Writer(Disk disk, String path, PostingKind kind, long keysMax) throws IOException {
             this.file = disk.open(path, true);
             file.truncate(0);
-            this.out = new BlockWriter(file, rowsMax);
+            this.out = new BlockWriter(file, keysMax);
             this.blockRows = kind == PostingKind.STREAMS ? STREAM_BLOCK_ROWS : BLOCK_ROWS;
             this.hasVersions = kind.hasVersions;
         }

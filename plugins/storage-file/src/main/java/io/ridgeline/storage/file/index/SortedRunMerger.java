@@ -72,10 +72,10 @@ final class SortedRunMerger implements AutoCloseable {
         this.entries = new EntryTable.Writer(disk, SortedRun.entriesPath(folder, number));
         this.names = new NameTable.Writer(disk, SortedRun.namesPath(folder, number));
         for (PostingKind kind : KINDS) {
-            long rows = runs.stream().mapToLong(run -> run.postings(kind).rowCount()).sum();
+            long keys = runs.stream().mapToLong(run -> run.postings(kind).keysMax()).sum();
             postings.add(
                     new PostingTable.Writer(
-                            disk, SortedRun.path(folder, number, kind), kind, rows));
+                            disk, SortedRun.path(folder, number, kind), kind, keys));
         }
     }
 

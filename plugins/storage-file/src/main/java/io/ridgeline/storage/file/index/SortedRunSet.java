@@ -120,6 +120,21 @@ final class SortedRunSet implements AutoCloseable {
         }
     }
 
+    /// Finds the last postings of a stream's key in each run, from the newest one back to the first
+    /// that has some for a log.
+    void findLast(long key, int logId, Postings found) {
+        for (SortedRun run : runs.reversed()) {
+            EntryTable.@Nullable Range range = run.entries.range(logId);
+            if (range != null) {
+                int first = found.count();
+                run.postings(PostingKind.STREAMS).postingsUpTo(key, Long.MAX_VALUE, 1, found);
+                if (found.count() > first && range.contains(found.index(first))) {
+                    return;
+                }
+            }
+        }
+    }
+
     /// Finds at least the first `max` entries with a term from an index on.
     void findTerm(long key, int logId, long firstIndex, int max, Postings found) {
         int left = max;
@@ -176,7 +191,7 @@ final class SortedRunSet implements AutoCloseable {
         private EntryTable.@Nullable Block find(long index) {
             for (SortedRun run : runs) {
                 EntryTable.@Nullable Range range = run.entries.range(logId);
-                if (range != null && index >= range.firstIndex() && index <= range.lastIndex()) {
+                if (range != null && range.contains(index)) {
                     return run.entries.block(logId, index);
                 }
             }

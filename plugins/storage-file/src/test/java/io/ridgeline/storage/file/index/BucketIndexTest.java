@@ -77,6 +77,27 @@ class BucketIndexTest {
         }
     }
 
+    @Test
+    void bloomFiltersHaveRoomForKeysInsteadOfRows() throws IOException {
+        try (BucketIndex index =
+                new BucketIndex(1, 0, 10, () -> Long.MAX_VALUE, new SpareTables())) {
+            PartitionIndex log = index.newPartition(1);
+            index.add(PARTITION, log);
+            for (int i = 1; i <= 1_000; i++) {
+                log.add(entry(i), location(i));
+            }
+            log.setFlushLimit(1_000);
+            flush(index, 1);
+
+            SortedRun run = index.runs().getFirst();
+            assertThat(run.postings(PostingKind.IDS).keysMax()).isEqualTo(1_000);
+            for (PostingKind kind : List.of(PostingKind.STREAMS, PostingKind.FILTERS)) {
+                assertThat(run.postings(kind).rowCount()).isGreaterThanOrEqualTo(1_000);
+                assertThat(run.postings(kind).keysMax()).isEqualTo(BloomFilter.keysIn(1));
+            }
+        }
+    }
+
     private static void assertThatAllAreFound(PartitionIndex log, List<UUID> ids) {
         for (int i = 1; i <= ids.size(); i++) {
             UUID id = ids.get(i - 1);
