@@ -1,5 +1,6 @@
 package io.ridgeline.benchmarks.comparison;
 
+import io.ridgeline.benchmarks.process.Processes;
 import io.ridgeline.client.Appender;
 import io.ridgeline.client.EventData;
 import io.ridgeline.client.RidgelineClient;
@@ -10,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Random;
@@ -40,10 +42,15 @@ record AgedStore(Path data, int streams, boolean hasTags) {
     }
 
     void fill(RidgelineClient client) {
-        Random random = new Random(1);
+        fill(client, 0, streams);
+    }
+
+    /// Writes the streams in a range, which grow in turns.
+    void fill(RidgelineClient client, int firstStream, int streamEnd) {
+        Random random = new Random(1L + firstStream);
         try (Appender appender = client.appender()) {
             for (int version = 0; version < STREAM_EVENTS; version++) {
-                for (int stream = 0; stream < streams; stream++) {
+                for (int stream = firstStream; stream < streamEnd; stream++) {
                     EventData event =
                             EventData.json(
                                             TYPES.get(random.nextInt(TYPES.size())),
@@ -89,8 +96,14 @@ record AgedStore(Path data, int streams, boolean hasTags) {
         }
     }
 
-    /// {@return whether all full segments are packed}
-    boolean isPacked() throws IOException {
+    /// Waits until all full segments are packed.
+    void awaitPacking() throws IOException {
+        while (!isPacked()) {
+            Processes.pause(Duration.ofSeconds(1));
+        }
+    }
+
+    private boolean isPacked() throws IOException {
         List<Path> segments = segments();
         int unpacked = 0;
         for (Path segment : segments) {

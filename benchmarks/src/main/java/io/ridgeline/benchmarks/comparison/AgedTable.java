@@ -20,12 +20,13 @@ import java.util.concurrent.CompletableFuture;
 /// Measures an [AgedStore] before and after its segments are packed, and compares it with
 /// PostgreSQL while nothing is cached.
 final class AgedTable {
-    private static final int LOADS = 1_000;
+    static final int LOADS = 1_000;
 
     /// The streams that warm up the code, without filling the page cache.
-    private static final int WARM_UP_STREAMS = 10;
+    static final int WARM_UP_STREAMS = 10;
 
-    private static final int WARM_LOADS = 20_000;
+    static final int WARM_LOADS = 20_000;
+    private static final int LATER_ERASURES = 8;
     private static final Duration LATENCY_TIME = Duration.ofSeconds(15);
     private static final Duration SETTLED_TIME = Duration.ofSeconds(3);
     private static final long SETTLED_BYTES_MAX = 1 << 20;
@@ -39,7 +40,23 @@ final class AgedTable {
     private final StringBuilder table = new StringBuilder();
 
     /// The cost of loading a stream.
-    record Load(double bytes, double micros) {}
+    record Load(double bytes, double micros) {
+        /// Loads some of the first streams of an [AgedStore].
+        static Load measure(RidgelineClient client, Random random, int streams, int loads)
+                throws IOException {
+            long bytes = PageCache.bytesRead();
+            long began = System.nanoTime();
+            for (int i = 0; i < loads; i++) {
+                long events =
+                        count(client, Source.stream(AgedStore.stream(random.nextInt(streams))));
+                // A few streams have further events from ColdAppends.
+                require(STREAM_EVENTS, Math.min(events, STREAM_EVENTS));
+            }
+            return new Load(
+                    (double) (PageCache.bytesRead() - bytes) / loads,
+                    (System.nanoTime() - began) / 1e3 / loads);
+        }
+    }
 
     /// The speed of reads from the page cache.
     private record Warm(double loadMicros, double eventsPerSecond, long bytesPerEvent) {}
@@ -97,9 +114,7 @@ final class AgedTable {
         store.setWrittenAt(Instant.EPOCH);
         long began = System.nanoTime();
         double packingMillis = commands.p99Millis(PacedCommands.until(LATENCY_TIME));
-        while (!store.isPacked()) {
-            Processes.pause(POLL_INTERVAL);
-        }
+        store.awaitPacking();
         double packingSeconds = (System.nanoTime() - began) / 1e9;
         Warm packed = warm(client);
         row("| %d million events, cached | not packed | packed |", millions);
@@ -117,27 +132,36 @@ final class AgedTable {
         row("| --- | --- | --- | --- |");
         row("| none | | | %.1f ms |", usualMillis);
         row("| packing all segments | %.0f s | | %.1f ms |", packingSeconds, packingMillis);
+        measureErasures(client, commands, "the first erasure of a stream", 0, 1);
+        measureErasures(client, commands, "later ones", 1, LATER_ERASURES);
+        long written = settledBytes(node);
         began = System.nanoTime();
-        CompletableFuture<?> first =
+        erase(client, 1 + LATER_ERASURES);
+        row(
+                "| a later one, without commands | %.1f s | %.1f MB | |%n",
+                (System.nanoTime() - began) / 1e9, (node.bytesWritten() - written) / 1e6);
+        return packed;
+    }
+
+    /// Erases streams one after the other, while commands run.
+    private void measureErasures(
+            RidgelineClient client, PacedCommands commands, String title, int first, int count) {
+        long began = System.nanoTime();
+        CompletableFuture<?> all =
                 CompletableFuture.runAsync(() -> {
                     try {
-                        erase(client, 0);
+                        for (int stream = first; stream < first + count; stream++) {
+                            erase(client, stream);
+                        }
                     } catch (IOException e) {
                         throw new UncheckedIOException(e);
                     }
                 });
-        double erasingMillis = commands.p99Millis(first::isDone);
-        first.join();
+        double p99Millis = commands.p99Millis(all::isDone);
+        all.join();
         row(
-                "| the first erasure of a stream | %.1f s | | %.1f ms |",
-                (System.nanoTime() - began) / 1e9, erasingMillis);
-        long written = settledBytes(node);
-        began = System.nanoTime();
-        erase(client, 1);
-        row(
-                "| a later one | %.1f s | %.1f MB | |%n",
-                (System.nanoTime() - began) / 1e9, (node.bytesWritten() - written) / 1e6);
-        return packed;
+                "| %s | %.1f s | | %.1f ms |",
+                title, (System.nanoTime() - began) / 1e9 / count, p99Millis);
     }
 
     /// {@return the bytes that the node has written, once it has indexed and packed the events of
@@ -159,9 +183,9 @@ final class AgedTable {
         long began = System.nanoTime();
         require(events, count(client, Source.all()));
         double perSecond = events * 1e9 / (System.nanoTime() - began);
-        load(client, store.streams(), WARM_LOADS);
+        Load.measure(client, random, store.streams(), WARM_LOADS);
         return new Warm(
-                load(client, store.streams(), WARM_LOADS).micros,
+                Load.measure(client, random, store.streams(), WARM_LOADS).micros,
                 perSecond,
                 // The events of the commands are tiny, so they do not count.
                 bytes / ((long) store.streams() * STREAM_EVENTS));
@@ -184,8 +208,8 @@ final class AgedTable {
         try (RidgelineCluster node = RidgelineCluster.trained(root, folder, 1, 0);
                 RidgelineClient client = node.connect()) {
             startSeconds = (System.nanoTime() - began) / 1e9;
-            load(client, WARM_UP_STREAMS, WARM_LOADS);
-            cold = load(client, store.streams(), LOADS);
+            Load.measure(client, random, WARM_UP_STREAMS, WARM_LOADS);
+            cold = Load.measure(client, random, store.streams(), LOADS);
         }
         double replayed;
         PageCache.drop(store.data());
@@ -222,19 +246,6 @@ final class AgedTable {
                     appends.bystanderMillis());
             row("| time to start | %.1f s | |", startSeconds);
         }
-    }
-
-    private Load load(RidgelineClient client, int streams, int loads) throws IOException {
-        long bytes = PageCache.bytesRead();
-        long began = System.nanoTime();
-        for (int i = 0; i < loads; i++) {
-            require(
-                    STREAM_EVENTS,
-                    count(client, Source.stream(AgedStore.stream(random.nextInt(streams)))));
-        }
-        return new Load(
-                (double) (PageCache.bytesRead() - bytes) / loads,
-                (System.nanoTime() - began) / 1e3 / loads);
     }
 
     static long count(RidgelineClient client, Source source) {

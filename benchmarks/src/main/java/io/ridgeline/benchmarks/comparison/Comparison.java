@@ -56,6 +56,7 @@ public final class Comparison implements Callable<Integer> {
                     Map.entry("--retention", List.of("--in-postgres")),
                     Map.entry("--commands", List.of("--nodes", "--warm-up", "--slow-disk")),
                     Map.entry("--aged", List.of("--tags")),
+                    Map.entry("--aged-growth", List.of()),
                     Map.entry("--rebuild", List.of()),
                     Map.entry("--calls", List.of("--seconds", "--warm-up", "--umadb")),
                     Map.entry("--targets", List.of("--previous")),
@@ -169,6 +170,14 @@ public final class Comparison implements Callable<Integer> {
             description =
                     "Only compare cold reads in an old store of this many events (${FALLBACK-VALUE}) with PostgreSQL. Prints a table.")
     int agedMillions;
+
+    @Option(
+            names = "--aged-growth",
+            paramLabel = "N",
+            split = "[ ,]+",
+            description =
+                    "Only measure an old store, each time that it has reached one of these numbers of million events. Prints a table.")
+    List<Integer> agedGrowth = List.of();
 
     @Option(
             names = "--rebuild",
@@ -298,6 +307,15 @@ public final class Comparison implements Callable<Integer> {
             }
             inNewFolder((_, folder) ->
                     System.out.print(new AgedTable(root, folder, agedMillions, hasTags).measure()));
+        }
+        if (!agedGrowth.isEmpty()) {
+            if (agedGrowth.stream().anyMatch(millions -> millions < 1)) {
+                throw new ParameterException(
+                        spec.commandLine(), "--aged-growth takes numbers from 1");
+            }
+            inNewFolder((_, folder) ->
+                    System.out.print(
+                            new AgedGrowthTable(root, folder).measure(new TreeSet<>(agedGrowth))));
         }
         if (spec.commandLine().getParseResult().hasMatchedOption("--rebuild")) {
             if (rebuildMillions < 1) {
