@@ -26,6 +26,7 @@ final class AgedTable {
     static final int WARM_UP_STREAMS = 10;
 
     static final int WARM_LOADS = 20_000;
+    private static final int FIRST_ERASED = WARM_UP_STREAMS;
     private static final int LATER_ERASURES = 8;
     private static final Duration LATENCY_TIME = Duration.ofSeconds(15);
     private static final Duration SETTLED_TIME = Duration.ofSeconds(3);
@@ -132,11 +133,11 @@ final class AgedTable {
         row("| --- | --- | --- | --- |");
         row("| none | | | %.1f ms |", usualMillis);
         row("| packing all segments | %.0f s | | %.1f ms |", packingSeconds, packingMillis);
-        measureErasures(client, commands, "the first erasure of a stream", 0, 1);
-        measureErasures(client, commands, "later ones", 1, LATER_ERASURES);
+        measureErasures(client, commands, "the first erasure of a stream", FIRST_ERASED, 1);
+        measureErasures(client, commands, "later ones", FIRST_ERASED + 1, LATER_ERASURES);
         long written = settledBytes(node);
         began = System.nanoTime();
-        erase(client, 1 + LATER_ERASURES);
+        erase(client, FIRST_ERASED + 1 + LATER_ERASURES);
         row(
                 "| a later one, without commands | %.1f s | %.1f MB | |%n",
                 (System.nanoTime() - began) / 1e9, (node.bytesWritten() - written) / 1e6);

@@ -383,15 +383,16 @@ final class SegmentFileCache implements AutoCloseable {
                         CompactedFile.open(disk, segment.path(folder), segment.salt()),
                         segment.salt());
         if (!file.isInDoubt) {
-            makeRoom();
+            makeRoomFor(file);
             files.put(number, file);
         }
         return file;
     }
 
     /// Makes room for another file: raises the limit if possible, and otherwise closes files.
-    private void makeRoom() {
-        if (files.size() >= filesMax && disk.takeSpareDescriptor()) {
+    private void makeRoomFor(OpenFile next) {
+        // The directory of a compacted segment takes too much heap for that.
+        if (files.size() >= filesMax && next.compacted == null && disk.takeSpareDescriptor()) {
             filesMax++;
         }
         Iterator<OpenFile> eldest = files.values().iterator();

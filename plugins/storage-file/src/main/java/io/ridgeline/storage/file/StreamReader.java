@@ -101,7 +101,7 @@ final class StreamReader {
         }
         Page page = new Page(stream, Long.MAX_VALUE, 1);
         page.addAll(end);
-        // Another stream with the same hash can hide the end, which may then be in any run.
+        // If the posting is of another stream with the same hash, the end can be in any run.
         List<Entry> last =
                 page.beginsAt(end.version(0))
                         ? page.entries
@@ -157,6 +157,7 @@ final class StreamReader {
             return entries.isEmpty() || bytes < bytesMax;
         }
 
+        /// {@return whether the first entry continues the stream at a version}
         boolean beginsAt(long version) {
             return !entries.isEmpty()
                     && entries.getFirst()

@@ -48,7 +48,9 @@ public interface Disk {
         return Long.MAX_VALUE;
     }
 
-    /// {@return whether the process can afford to keep one more file open and mapped, for good}
+    /// Reserves a file descriptor and a mapping for as long as the storage is open.
+    ///
+    /// @return false if none is left
     default boolean takeSpareDescriptor() {
         return false;
     }

@@ -238,8 +238,8 @@ public final class BucketIndex implements AutoCloseable {
         return found;
     }
 
-    /// {@return the postings of a stream's key with the highest version, apart from those in runs
-    /// before the newest one that has the key}
+    /// {@return the last posting of a stream's key, if it has any} If several streams share the
+    /// key, it is the last posting of one of them.
     Postings findLast(long key, int logId) {
         Postings found = new Postings();
         SortedRunSet current;
@@ -253,8 +253,7 @@ public final class BucketIndex implements AutoCloseable {
         try (current) {
             current.findLast(key, logId, found);
         }
-        found.sort(false, 1);
-        return found;
+        return found.newest();
     }
 
     /// {@return at least the first `max` entries with a term from an index on, in no particular

@@ -135,7 +135,7 @@ final class IndexFlush {
             rows[0]++;
             seen.set((int) (key >>> (Long.SIZE - SEEN_BITS)));
         });
-        // Few keys rarely share a bit.
+        // While under an eighth of the bits is set, their number is close to that of the keys.
         long keys = seen.cardinality() < (1 << SEEN_BITS) / 8 ? seen.cardinality() : rows[0];
         long slices = rows[0] / SORTED_KEYS + 1;
         try (PostingTable.Writer out =

@@ -117,8 +117,8 @@ public final class LogSearches {
         return bucket.find(PostingKind.STREAMS, keyOf(stream), logId, version, ascending, max);
     }
 
-    /// {@return the entries that are probably the last of a stream; none if it has no events} They
-    /// may all belong to another stream with the same hash.
+    /// {@return the last posting of a stream, or of another one with the same hash; none only if
+    /// the stream has no events}
     public Postings findStreamEnd(StreamKey stream) {
         return bucket.findLast(keyOf(stream), logId);
     }

@@ -42,6 +42,19 @@ public final class Postings {
         return indexes[i];
     }
 
+    /// {@return only the posting with the highest log index}
+    Postings newest() {
+        int best = 0;
+        for (int i = 1; i < count; i++) {
+            best = indexes[i] > indexes[best] ? i : best;
+        }
+        Postings newest = new Postings();
+        if (count > 0) {
+            newest.add(versions[best], indexes[best]);
+        }
+        return newest;
+    }
+
     /// {@return the log indexes within a range, in ascending order}
     long[] indexesBetween(long firstIndex, long lastIndex) {
         long[] found = new long[count];

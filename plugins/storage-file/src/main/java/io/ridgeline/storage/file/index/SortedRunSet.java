@@ -120,14 +120,14 @@ final class SortedRunSet implements AutoCloseable {
         }
     }
 
-    /// Finds the last postings of a stream's key in each run, from the newest one back to the first
-    /// that has some for a log.
+    /// Finds the postings with the highest version in the newest run that has a stream's key.
     void findLast(long key, int logId, Postings found) {
         for (SortedRun run : runs.reversed()) {
             EntryTable.@Nullable Range range = run.entries.range(logId);
             if (range != null) {
                 int first = found.count();
                 run.postings(PostingKind.STREAMS).postingsUpTo(key, Long.MAX_VALUE, 1, found);
+                // Postings outside of the range belong to another log with the same hash.
                 if (found.count() > first && range.contains(found.index(first))) {
                     return;
                 }

@@ -53,7 +53,7 @@ final class DeltaFrame {
     private static final VarHandle LONGS =
             MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
-    /// Short copies take this many bytes, whatever their length, so the content has room for them.
+    /// A short copy always writes this many bytes, so the content is padded.
     private static final int STRIDE_BYTES = 4 * Long.BYTES;
 
     private final byte[] in;
@@ -76,7 +76,8 @@ final class DeltaFrame {
         return (long) LONGS.get(bytes, offset);
     }
 
-    /// {@return the content of the frame at an offset; null if the bytes are not a frame}
+    /// {@return the content of the frame at an offset; null if it is malformed} Most damage only
+    /// garbles the content, so check the [Seal] first.
     ///
     /// @param in has at least three more bytes after the frame
     static @Nullable ByteBuffer decode(byte[] in, int offset) {

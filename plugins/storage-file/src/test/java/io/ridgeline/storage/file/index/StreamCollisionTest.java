@@ -12,6 +12,8 @@ import io.ridgeline.spi.tck.TestEntries;
 import io.ridgeline.storage.file.FileStorage;
 import io.ridgeline.storage.file.StorageOptions;
 import io.ridgeline.storage.file.disk.SimulatedDisk;
+import java.io.IOException;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -25,21 +27,28 @@ class StreamCollisionTest {
     /// The first two have the same key in the sorted runs of the first log.
     private static final List<String> STREAMS = List.of("s16696479", "s18046063", "a", "b", "c");
 
-    private static long storedKey(String stream) {
-        Hashes hashes = new Hashes(HASH_SEED);
-        return PostingTable.storedKey(
-                hashes.stream(
-                        hashes.logSalt(1), hashes.text(stream), new StreamKey(stream, stream)));
+    private static Set<Long> keysIn(SimulatedDisk disk) throws IOException {
+        Set<Long> keys = new HashSet<>();
+        for (String path : disk.paths()) {
+            if (path.endsWith(".streams")) {
+                try (PostingTable table = new PostingTable(disk, path, PostingKind.STREAMS)) {
+                    for (PostingTable.Cursor row = table.allRows(); row.next(); ) {
+                        keys.add(row.key);
+                    }
+                }
+            }
+        }
+        return keys;
     }
 
     @Test
-    void streamsWithTheSameHashKeepTheirOwnVersions() {
-        assertThat(storedKey(STREAMS.get(0))).isEqualTo(storedKey(STREAMS.get(1)));
+    void streamsWithTheSameHashKeepTheirOwnVersions() throws IOException {
         for (int seed = 0; seed < 10; seed++) {
             SplittableRandom random = new SplittableRandom(seed);
+            SimulatedDisk disk = new SimulatedDisk(random);
             LogBucket bucket =
                     FileStorage.open(
-                                    new SimulatedDisk(random),
+                                    disk,
                                     new StorageOptions(64 << 10, 0, 1, 16),
                                     new NodeId("a"),
                                     () -> new UUID(random.nextLong(), HASH_SEED))
@@ -64,6 +73,7 @@ class StreamCollisionTest {
                             .isEqualTo(eventCounts[i] - 1);
                 }
             }
+            assertThat(keysIn(disk)).as("seed %d", seed).hasSize(STREAMS.size() - 1);
         }
     }
 }

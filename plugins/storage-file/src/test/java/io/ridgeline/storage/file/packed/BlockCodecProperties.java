@@ -59,6 +59,19 @@ class BlockCodecProperties {
     }
 
     @Test
+    void longLengthsAndDistancesHaveTheirDocumentedMeaning() {
+        String text = "a" + "-".repeat(199);
+        ByteBuffer frame = ByteBuffer.allocate(300).put(ascii("RLD1")).putChar((char) 600);
+        frame.put((byte) 0b000_11111).put((byte) 0xA8).put((byte) 1).put(ascii(text));
+        frame.put((byte) 0b01_000000).put((byte) 0x90).put((byte) 3);
+        frame.put((byte) 0b1_00_11111).put((byte) 0xA7).put((byte) 1);
+        frame.put((byte) 0b001_11111).put((byte) 0xA8).put((byte) 1).put((byte) 0x70);
+
+        assertThat(DeltaFrame.decode(frame.array(), 0))
+                .isEqualTo(ByteBuffer.wrap(ascii(text + text + text.replace('a', '7'))));
+    }
+
+    @Test
     void anIdInTextTakesLittleMoreThanItsBits() throws IOException {
         SplittableRandom random = new SplittableRandom(1);
         List<PackedRecord> records = new ArrayList<>();
