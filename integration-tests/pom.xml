@@ -105,7 +105,13 @@
       <artifactId>picocli</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Contains Frames. -->
+    <!-- The tests' jar contains Frames, which needs the storage's decoder. -->
+    <dependency>
+      <groupId>io.ridgeline</groupId>
+      <artifactId>ridgeline-storage-file</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>io.ridgeline</groupId>
       <artifactId>ridgeline-storage-file</artifactId>

@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -17,24 +18,38 @@ public final class SegmentFiles {
 
     private SegmentFiles() {}
 
-    /// Flips a bit of an ASCII text in place, so that the node may keep running.
+    /// Flips a bit of an ASCII text, or of the packed block that has it. This is done in place, so
+    /// that the node may keep running.
     ///
     /// @return the number of segments that contained the text
     public static int damage(Path data, String text) throws IOException {
         int damaged = 0;
         for (Path bucket : list(data.resolve("storage-file"), "bucket-")) {
             for (Path segment : list(bucket, "segment-")) {
-                int at = Files.readString(segment, StandardCharsets.ISO_8859_1).indexOf(text);
+                byte[] bytes = Files.readAllBytes(segment);
+                int at = offsetOf(text, bytes);
                 if (at >= 0) {
                     try (RandomAccessFile file = new RandomAccessFile(segment.toFile(), "rw")) {
                         file.seek(at);
-                        file.write(text.charAt(0) ^ 1);
+                        file.write(bytes[at] ^ 1);
                     }
                     damaged++;
                 }
             }
         }
         return damaged;
+    }
+
+    private static int offsetOf(String text, byte[] segment) {
+        String stored = text(segment);
+        if (!stored.startsWith(PACKED_MAGIC)) {
+            return stored.indexOf(text);
+        }
+        return Frames.in(segment).entrySet().stream()
+                .filter(frame -> text(frame.getValue()).contains(text))
+                .map(Map.Entry::getKey)
+                .findFirst()
+                .orElse(-1);
     }
 
     /// {@return how often an ASCII text is in the segments}

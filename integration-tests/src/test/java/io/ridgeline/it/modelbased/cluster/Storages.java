@@ -35,15 +35,15 @@ public final class Storages implements AutoCloseable {
         this.cluster = cluster;
         if (shape.hasFiles()) {
             firstDisk = TmpfsDisk.mount(cluster.disk(1), DISK_MEBIBYTES).orElse(null);
+            // A damaged block would cost a single node more events than the model expects.
+            String packAfter = shape.isReplicated() ? "0s" : "off";
             // Small files make the nodes write indexes and free space within a short run.
             cluster.numbers()
                     .forEach(number ->
                             cluster.launcher(number)
                                     .with("ridgeline.storage.file.segment-size", "64K")
                                     .with("ridgeline.storage.file.index-events", "50")
-                                    // A damaged block would cost more events than the model
-                                    // expects.
-                                    .with("ridgeline.storage.file.pack-after", "off"));
+                                    .with("ridgeline.storage.file.pack-after", packAfter));
             return;
         }
         TestDatabase server = TestDatabase.start(folder.resolve("postgres"), Map.of());
