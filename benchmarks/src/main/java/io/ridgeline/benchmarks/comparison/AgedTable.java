@@ -7,6 +7,7 @@ import io.ridgeline.benchmarks.process.PageCache;
 import io.ridgeline.benchmarks.process.Processes;
 import io.ridgeline.client.Erase;
 import io.ridgeline.client.EventIterator;
+import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
 import java.io.IOException;
@@ -16,6 +17,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 
 /// Measures an [AgedStore] before and after its segments are packed, and compares it with
 /// PostgreSQL while nothing is cached.
@@ -48,10 +50,9 @@ final class AgedTable {
             long bytes = PageCache.bytesRead();
             long began = System.nanoTime();
             for (int i = 0; i < loads; i++) {
-                long events =
-                        count(client, Source.stream(AgedStore.stream(random.nextInt(streams))));
-                // A few streams have further events from ColdAppends.
-                require(STREAM_EVENTS, Math.min(events, STREAM_EVENTS));
+                require(
+                        STREAM_EVENTS,
+                        countFilled(client, AgedStore.stream(random.nextInt(streams))));
             }
             return new Load(
                     (double) (PageCache.bytesRead() - bytes) / loads,
@@ -249,11 +250,22 @@ final class AgedTable {
         }
     }
 
+    /// {@return the number of a stream's events, without those of [ColdAppends]}
+    private static long countFilled(RidgelineClient client, String stream) {
+        return count(
+                client, Source.stream(stream), event -> !event.type().equals(ColdAppends.TYPE));
+    }
+
     static long count(RidgelineClient client, Source source) {
+        return count(client, source, _ -> true);
+    }
+
+    private static long count(
+            RidgelineClient client, Source source, Predicate<RecordedEvent> isCounted) {
         long count = 0;
         try (EventIterator events = client.read(source).iterator()) {
-            for (; events.hasNext(); events.next()) {
-                count++;
+            while (events.hasNext()) {
+                count += isCounted.test(events.next()) ? 1 : 0;
             }
         }
         return count;

@@ -14,6 +14,8 @@ import org.HdrHistogram.Histogram;
 /// @param bystanderMillis the median time of the appends that another client makes meanwhile, to a
 ///   stream that is cached
 record ColdAppends(double perSecond, double bystanderMillis) {
+    static final String TYPE = "OrderArchived";
+
     private static final int CALLERS = 16;
     private static final int APPENDS_EACH = 250;
     private static final int WARM_UP_ROUNDS = 8;
@@ -62,6 +64,6 @@ record ColdAppends(double perSecond, double bystanderMillis) {
     }
 
     private static CompletableFuture<AppendResult> append(RidgelineClient client, String stream) {
-        return client.append(stream).event("OrderArchived", "{}").sendAsync();
+        return client.append(stream).event(TYPE, "{}").sendAsync();
     }
 }
