@@ -109,9 +109,7 @@ final class EntryTable implements AutoCloseable {
     /// @return false if the entry is not in this table
     boolean locate(int logId, long index, EntryLocations found) {
         int place = Arrays.binarySearch(logIds, logId);
-        if (place < 0
-                || index < rangesInOrder[place].firstIndex
-                || index > rangesInOrder[place].lastIndex) {
+        if (place < 0 || !rangesInOrder[place].contains(index)) {
             return false;
         }
         ByteBuffer block = read(place, index).bytes();

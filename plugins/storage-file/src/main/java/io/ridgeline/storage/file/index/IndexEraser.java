@@ -86,9 +86,7 @@ public final class IndexEraser implements AutoCloseable {
                                 Arrays.stream(
                                                 erasedIndexes.getOrDefault(
                                                         range.logId(), new long[0]))
-                                        .filter(index ->
-                                                index >= range.firstIndex()
-                                                        && index <= range.lastIndex()))
+                                        .filter(range::contains))
                         .sorted()
                         .distinct()
                         .toArray();

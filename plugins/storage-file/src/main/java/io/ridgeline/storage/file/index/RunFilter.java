@@ -90,7 +90,7 @@ final class RunFilter implements RunRewrite {
             long index = indexes[nextIndex++];
             LongStream.Builder keys = LongStream.builder();
             for (EntryTable.Range range : ranges) {
-                if (index >= range.firstIndex() && index <= range.lastIndex()) {
+                if (range.contains(index)) {
                     EntryTable.Block block = run.entries.block(range.logId(), index);
                     addKeys(
                             entries.read(block, (int) (index - block.firstIndex)),
