@@ -52,7 +52,7 @@ public final class ClientBudget {
 
     /// A connection that can give up its memory.
     interface Connection {
-        /// {@return whether it has no call, and nothing has arrived since a time}
+        /// {@return whether it is established, has no call, and nothing has arrived since a time}
         boolean isIdleSince(long nanos);
 
         /// {@return the memory that [#evict] would return}

@@ -6,6 +6,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.util.AttributeKey;
 import io.ridgeline.runtime.call.ClientBudget.Kind;
 import io.ridgeline.runtime.refusal.RefusedException;
@@ -35,6 +36,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
     private final ClientBudget budget;
     private final Channel channel;
     private final boolean isHttp;
+    private final boolean isEncrypted;
     private final AtomicLong takenBytes;
     private final AtomicInteger requests = new AtomicInteger();
     private volatile long activeNanos = System.nanoTime();
@@ -47,10 +49,12 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
 
     private boolean hasEnded;
 
-    private ClientConnection(ClientBudget budget, Channel channel, boolean isHttp, long bytes) {
+    private ClientConnection(
+            ClientBudget budget, Channel channel, boolean isHttp, boolean isEncrypted, long bytes) {
         this.budget = budget;
         this.channel = channel;
         this.isHttp = isHttp;
+        this.isEncrypted = isEncrypted;
         takenBytes = new AtomicLong(bytes);
     }
 
@@ -63,7 +67,8 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
         if (!budget.tryTake(Kind.CONNECTION, bytes)) {
             return false;
         }
-        ClientConnection connection = new ClientConnection(budget, channel, isHttp, bytes);
+        ClientConnection connection =
+                new ClientConnection(budget, channel, isHttp, isEncrypted, bytes);
         budget.add(connection);
         channel.attr(KEY).set(connection);
         channel.pipeline().addFirst(connection);
@@ -167,7 +172,14 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
 
     @Override
     public boolean isIdleSince(long nanos) {
-        return activeNanos - nanos < 0 && !hasCalls();
+        return activeNanos - nanos < 0 && !isInHandshake() && !hasCalls();
+    }
+
+    /// A client whose handshake is broken off reports the node as unreachable, and fails the call
+    /// for which it connects. Netty closes the connection if the handshake takes ten seconds.
+    private boolean isInHandshake() {
+        SslHandler tls = channel.pipeline().get(SslHandler.class);
+        return isEncrypted && (tls == null || !tls.handshakeFuture().isDone());
     }
 
     /// May be out of date on other threads than that of the connection.
