@@ -683,7 +683,7 @@ class AccessIT {
                                 TestEnvironment.root().resolve("docs/operating/security.md"),
                                 "sh " + block)
                         .replace("8200", port);
-        return Command.of(folder, "bash", "-e", "-c", commands);
+        return Command.fromManual(folder, commands);
     }
 
     @Test

@@ -516,10 +516,8 @@ class BackupIT {
                                 "sh " + block)
                         .replace("2026-03-01T18:00:00Z", time.toString());
         return succeeded(
-                        Command.of(
+                        Command.fromManual(
                                         folder,
-                                        "bash",
-                                        "-ec",
                                         "ridgeline() { '"
                                                 + TestEnvironment.script()
                                                 + "' \"$@\"; }\n"

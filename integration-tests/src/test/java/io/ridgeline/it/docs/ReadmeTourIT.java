@@ -87,12 +87,8 @@ class ReadmeTourIT {
 
     private static Command readme(Path folder, String block, int httpPort) {
         String commands = CodeBlock.of(TestEnvironment.root().resolve("README.md"), "sh " + block);
-        return Command.of(
-                folder,
-                "bash",
-                "-e",
-                "-c",
-                commands.replace("localhost:9000", "localhost:" + httpPort));
+        return Command.fromManual(
+                folder, commands.replace("localhost:9000", "localhost:" + httpPort));
     }
 
     private static Path folderWithScript(String name) throws IOException {

@@ -29,9 +29,7 @@ public final class Command {
 
     static {
         Runtime.getRuntime()
-                .addShutdownHook(
-                        new Thread(
-                                () -> STARTED.forEach(Process::destroyForcibly), "end-processes"));
+                .addShutdownHook(new Thread(() -> STARTED.forEach(Command::kill), "end-processes"));
     }
 
     private final List<String> line = new ArrayList<>();
@@ -62,6 +60,20 @@ public final class Command {
                 new ArrayList<>(List.of("bash", "-eo", "pipefail", "-c", commands, "bash"));
         line.addAll(List.of(arguments));
         return new Command(folder, line);
+    }
+
+    /// {@return commands from the manual, for Bash, which stops at the first one that fails}
+    ///
+    /// They have the default timeout of ten seconds, which is too short if they compete with each
+    /// thread of the other tests. So they get a session of their own: Linux divides the processors
+    /// among sessions first, unless `kernel.sched_autogroup_enabled` is off or a cgroup limits
+    /// them.
+    public static Command fromManual(Path folder, String commands) {
+        Command command = of(folder, "bash", "-e", "-c", commands);
+        if (TestEnvironment.isInstalled("setsid")) {
+            command.line.addFirst("setsid");
+        }
+        return command;
     }
 
     /// {@return the `ridgeline` script with the given arguments}
@@ -162,6 +174,11 @@ public final class Command {
         }
     }
 
+    private static void kill(Process process) {
+        process.descendants().forEach(ProcessHandle::destroyForcibly);
+        process.destroyForcibly();
+    }
+
     /// A running command.
     public static final class Running implements AutoCloseable {
         private final Process process;
@@ -245,8 +262,7 @@ public final class Command {
         /// Kills the process and its children with SIGKILL.
         @Override
         public void close() {
-            process.descendants().forEach(ProcessHandle::destroyForcibly);
-            process.destroyForcibly();
+            kill(process);
         }
 
         private static String read(File file) {

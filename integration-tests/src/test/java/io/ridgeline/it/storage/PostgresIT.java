@@ -134,7 +134,7 @@ class PostgresIT {
     private static void shell(Path folder, Node node, String header) {
         String commands = block(header).replace("./ridgeline", TestEnvironment.script().toString());
         Outcome outcome =
-                Command.of(folder, "bash", "-e", "-c", commands)
+                Command.fromManual(folder, commands)
                         .with("RIDGELINE_SERVER", "localhost:" + node.port())
                         .run();
         assertThat(outcome.exit()).as("%s", outcome).isZero();
