@@ -84,7 +84,7 @@ class PluginTemplateIT {
     }
 
     private Command shell(String commands) {
-        return Command.of(checkout, "bash", "-e", "-c", commands)
+        return Command.fromManual(checkout, commands)
                 .with("PATH", programs + ":" + System.getenv("PATH"));
     }
 
