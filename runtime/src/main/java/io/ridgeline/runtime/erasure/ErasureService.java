@@ -31,6 +31,7 @@ public final class ErasureService {
     private final LogViews views;
     private final Receipts receipts;
     private final SnapshotSweep snapshots = new SnapshotSweep();
+    private final LastNotices lastNotices = new LastNotices();
     private final BlockingCalls calls = new BlockingCalls("erasures", 16);
 
     /// @param running returns null until the node has opened its partitions
@@ -110,7 +111,7 @@ public final class ErasureService {
     }
 
     private Function<LogView, PartitionEraser> erasers(Runnable onEffect) {
-        return log -> new PartitionEraser(context, reads, log, onEffect);
+        return log -> new PartitionEraser(context, reads, lastNotices, log, onEffect);
     }
 
     /// {@return views of all logs, after appending the notices that an interrupted call has left

@@ -8,6 +8,7 @@ import io.ridgeline.runtime.context.NodeContext;
 import io.ridgeline.runtime.read.ReadService;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
+import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.Erasure;
 import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.storage.Entry;
@@ -32,6 +33,7 @@ final class PartitionEraser {
 
     private final NodeContext context;
     private final ReadService reads;
+    private final LastNotices lastNotices;
     private final Runnable onEffect;
     private LogView log;
 
@@ -39,9 +41,15 @@ final class PartitionEraser {
     private long number = -1;
 
     /// @param onEffect is called when a write has taken effect, or may have
-    PartitionEraser(NodeContext context, ReadService reads, LogView log, Runnable onEffect) {
+    PartitionEraser(
+            NodeContext context,
+            ReadService reads,
+            LastNotices lastNotices,
+            LogView log,
+            Runnable onEffect) {
         this.context = context;
         this.reads = reads;
+        this.lastNotices = lastNotices;
         this.log = log;
         this.onEffect = onEffect;
     }
@@ -107,8 +115,12 @@ final class PartitionEraser {
     ///
     /// @return whether the log lacked any
     private boolean announce(Transaction record) {
+        PartitionId partition = log.partition().id();
+        if (lastNotices.get(partition, record).filter(this::exists).isPresent()) {
+            return false;
+        }
         List<Transaction> notices = Notices.of(record, log);
-        if (notices.isEmpty() || exists(notices.getLast())) {
+        if (notices.isEmpty() || exists(lastNotices.put(partition, record, notices.getLast()))) {
             return false;
         }
         for (int from = 0; from < notices.size() - 1; from += NOTICES_MAX) {
@@ -130,8 +142,8 @@ final class PartitionEraser {
         return true;
     }
 
-    private boolean exists(Transaction notice) {
-        return log.confirmed().event(notice.partitionKey(), notice.firstEvent().id()).isPresent();
+    private boolean exists(LastNotices.Notice notice) {
+        return log.confirmed().event(notice.partitionKey(), notice.id()).isPresent();
     }
 
     private void appendNotice(Transaction notice) {

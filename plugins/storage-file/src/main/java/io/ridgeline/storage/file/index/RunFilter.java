@@ -4,10 +4,9 @@ import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.EntryKind;
 import io.ridgeline.storage.file.manifest.BucketFolder;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -34,8 +33,8 @@ final class RunFilter implements RunRewrite {
     private SortedRun run;
     private int nextIndex;
 
-    /// The keys that remain, sorted, by log index.
-    private final Map<Long, long[]> validKeys = new HashMap<>();
+    /// The keys that remain, sorted, for each of the last `indexes` before `nextIndex`.
+    private final List<long[]> validKeys = new ArrayList<>();
 
     private int keyCount;
 
@@ -45,7 +44,7 @@ final class RunFilter implements RunRewrite {
 
     private @Nullable SortedRunMerger merger;
 
-    /// @param indexes the indexes of the run's erased entries
+    /// @param indexes the indexes of the run's erased entries, sorted and distinct
     RunFilter(
             BucketFolder folder,
             IndexCompactor compactor,
@@ -100,7 +99,7 @@ final class RunFilter implements RunRewrite {
                 }
             }
             long[] sorted = keys.build().map(PostingTable::storedKey).sorted().toArray();
-            validKeys.put(index, sorted);
+            validKeys.add(sorted);
             keyCount += sorted.length;
         }
     }
@@ -134,8 +133,9 @@ final class RunFilter implements RunRewrite {
     }
 
     private boolean isStale(PostingTable.Cursor row) {
-        long @Nullable [] keys = validKeys.get(row.third);
-        return keys != null && Arrays.binarySearch(keys, row.key) < 0;
+        int first = nextIndex - validKeys.size();
+        int place = Arrays.binarySearch(indexes, first, nextIndex, row.third);
+        return place >= 0 && Arrays.binarySearch(validKeys.get(place - first), row.key) < 0;
     }
 
     private boolean replaceRun(SortedRunMerger finished) throws IOException {
