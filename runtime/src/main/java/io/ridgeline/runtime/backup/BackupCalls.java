@@ -48,8 +48,22 @@ public final class BackupCalls {
     /// Refuses all calls until the node has opened its partitions.
     public BackupCalls(NodeContext context, ReadService reads, ShardCommands commands) {
         this.context = context;
-        this.reads = new BackupReads(context, reads);
+        this.reads =
+                new BackupReads(
+                        context,
+                        reads,
+                        new BackupPace(
+                                () -> countEvents(context.partitions()),
+                                System::nanoTime,
+                                reads.executor(),
+                                context.threads().pool("backup", 1)));
         this.commands = commands;
+    }
+
+    private static long countEvents(PartitionTable partitions) {
+        return partitions.all().stream()
+                .mapToLong(each -> each.published().lastSequence() + 1)
+                .sum();
     }
 
     /// Begins to record time marks in a data folder.

@@ -31,9 +31,12 @@ import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.StorageException;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 
 /// Reads partitions for a backup. Methods throw [RefusedException], or their futures fail with it.
-record BackupReads(NodeContext context, ReadService reads) {
+///
+/// @param pages reads the pages of transactions
+record BackupReads(NodeContext context, ReadService reads, Executor pages) {
     private static final int PAGE_BYTES = 512 << 10;
 
     CompletableFuture<BackupPoint> point(GetBackupPointRequest request) {
@@ -165,7 +168,7 @@ record BackupReads(NodeContext context, ReadService reads) {
             throw RefusedException.invalid("from_sequence", "is after last_sequence");
         }
         Partition partition = reads.partitions().partition(request.getPartition());
-        return CompletableFuture.supplyAsync(() -> read(partition, request), reads.executor());
+        return CompletableFuture.supplyAsync(() -> read(partition, request), pages);
     }
 
     private TransactionPage read(Partition partition, ReadTransactionsRequest request) {

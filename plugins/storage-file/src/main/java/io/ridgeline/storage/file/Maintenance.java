@@ -22,7 +22,7 @@ final class Maintenance implements AutoCloseable {
     private static final long RETRY_NANOS = 1_000_000_000;
     private static final long PAUSE_NANOS_MAX = 100_000_000;
 
-    /// The pause after a step of a compaction, as a multiple of that step, while clients write.
+    /// The pause after a step while clients write, as a multiple of that step.
     private static final int BUSY_PAUSE_FACTOR = 3;
 
     private final BucketFolder folder;
@@ -124,26 +124,28 @@ final class Maintenance implements AutoCloseable {
         }
     }
 
+    /// Erases, compacts and merges for about half of the time, and for a quarter while clients
+    /// write. A merge has no pauses if it falls behind, or while an erasure waits for it.
     private boolean work() {
-        return prepareWrites() || compactSegments();
-    }
-
-    /// Erases and compacts for about half of the time. While clients write, a compaction gets only
-    /// a quarter, unless an erasure waits for it.
-    private boolean compactSegments() {
         long startedAt = disk.nanoTime();
         long end = syncedEnd.getAsLong();
-        int pauseFactor = end == endAtLastStep || eraser.isDue() ? 1 : BUSY_PAUSE_FACTOR;
+        int pauseFactor = end == endAtLastStep ? 1 : BUSY_PAUSE_FACTOR;
         endAtLastStep = end;
-        // Only one of the two works on a segment at a time.
-        if (!segmentCompactor.hasSegment() && eraser.step()) {
-            rest(disk.nanoTime() - startedAt);
-        } else if (!eraser.hasSegment() && segmentCompactor.step()) {
-            rest(pauseFactor * (disk.nanoTime() - startedAt));
-        } else {
+        if (prepareWrites()) {
+            boolean isUrgent =
+                    preallocator.isDue() || eraser.isDue() || !compactor.canMergeSlowly();
+            pauseFactor = isUrgent ? 0 : pauseFactor;
+        } else if (!compactSegments()) {
             return false;
         }
+        rest(pauseFactor * (disk.nanoTime() - startedAt));
         return true;
+    }
+
+    private boolean compactSegments() {
+        // Only one of the two works on a segment at a time.
+        return (!segmentCompactor.hasSegment() && eraser.step())
+                || (!eraser.hasSegment() && segmentCompactor.step());
     }
 
     private void rest(long nanos) {

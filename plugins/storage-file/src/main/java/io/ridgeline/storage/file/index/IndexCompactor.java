@@ -37,7 +37,7 @@ public final class IndexCompactor implements AutoCloseable {
 
     private final SpareTables spareTables;
 
-    private @Nullable SortedRunMerger merger;
+    private volatile @Nullable SortedRunMerger merger;
 
     /// The runs that an [IndexEraser] works on. Neither they nor older ones are merged.
     private volatile List<SortedRun> reserved = List.of();
@@ -93,6 +93,14 @@ public final class IndexCompactor implements AutoCloseable {
     /// {@return whether terms arrive faster than they are flushed; any thread may ask}
     public boolean isFlushOverdue() {
         return index.bufferedTerms() >= (long) FLUSHES_BEHIND_MAX * flushEvents;
+    }
+
+    /// {@return whether a merge is under way, and too few runs have followed for the next one} Any
+    /// thread may ask.
+    public boolean canMergeSlowly() {
+        SortedRunMerger current = merger;
+        List<SortedRun> runs = index.runs();
+        return current != null && runs.size() - 1 - runs.indexOf(current.runs().getLast()) < FANOUT;
     }
 
     private boolean isFlushDue(long segment) {

@@ -10,8 +10,10 @@ import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.LogPosition;
 import io.ridgeline.spi.tck.TestEntries;
 import io.ridgeline.storage.file.disk.SimulatedDisk;
+import io.ridgeline.storage.file.manifest.BucketFolder;
 import io.ridgeline.storage.file.segment.Location;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
@@ -74,6 +76,37 @@ class BucketIndexTest {
             }
             index.setRuns(List.of(SortedRun.open(disk, FOLDER, 9)));
             assertThatAllAreFound(log, ids);
+        }
+    }
+
+    @Test
+    void aMergeMayPauseOnlyUntilTheNextOneIsDue() throws IOException {
+        try (BucketIndex index =
+                        new BucketIndex(1, 0, 10, () -> Long.MAX_VALUE, new SpareTables());
+                IndexCompactor compactor =
+                        new IndexCompactor(
+                                BucketFolder.open(disk, FOLDER, () -> 1),
+                                index,
+                                1_000,
+                                () -> 1,
+                                () -> 0,
+                                List::of,
+                                new SpareTables())) {
+            PartitionIndex log = index.newPartition(1);
+            index.add(PARTITION, log);
+            List<Boolean> mayPause = new ArrayList<>();
+            for (int run = 1; run <= 8; run++) {
+                log.add(entry(run), location(run));
+                log.setFlushLimit(run);
+                assertThat(compactor.flush(1)).isTrue();
+                if (run == 4) {
+                    assertThat(compactor.step()).as("the merge begins").isTrue();
+                }
+                mayPause.add(compactor.canMergeSlowly());
+            }
+
+            assertThat(mayPause)
+                    .containsExactly(false, false, false, true, true, true, true, false);
         }
     }
 

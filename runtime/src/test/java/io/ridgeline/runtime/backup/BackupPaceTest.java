@@ -1,0 +1,48 @@
+package io.ridgeline.runtime.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayDeque;
+import java.util.Queue;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Test;
+
+@NullMarked
+class BackupPaceTest {
+    private final Queue<Runnable> pool = new ArrayDeque<>();
+    private final Queue<Runnable> paced = new ArrayDeque<>();
+    private long events;
+    private long nanos;
+    private final BackupPace pace =
+            new BackupPace(() -> events, () -> nanos, pool::add, paced::add);
+
+    private boolean isPaced() {
+        int before = pool.size();
+        pace.execute(() -> {});
+        return pool.size() == before;
+    }
+
+    @Test
+    void readsArePacedUntilNoEventHasArrivedForAWhile() {
+        assertThat(isPaced()).isTrue();
+        nanos += BackupPace.BUSY_NANOS - 1;
+        assertThat(isPaced()).isTrue();
+        nanos++;
+        assertThat(isPaced()).isFalse();
+        events++;
+        assertThat(isPaced()).isTrue();
+        assertThat(paced).hasSize(3);
+    }
+
+    @Test
+    void onlySoManyReadsWaitForTheirTurn() {
+        for (int i = 0; i < BackupPace.PACED_READS_MAX; i++) {
+            assertThat(isPaced()).isTrue();
+        }
+        assertThat(isPaced()).isFalse();
+
+        paced.remove().run();
+
+        assertThat(isPaced()).isTrue();
+    }
+}
