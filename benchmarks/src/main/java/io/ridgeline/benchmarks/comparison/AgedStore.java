@@ -124,6 +124,14 @@ record AgedStore(Path data, int streams, boolean hasTags) {
                 .toList();
     }
 
+    /// {@return the number of sorted runs whose event ids take at least some bytes} It includes
+    /// those that are being written.
+    long countRuns(long bytesMin) {
+        return files(data.toFile())
+                .filter(file -> file.getName().endsWith(".ids") && file.length() >= bytesMin)
+                .count();
+    }
+
     long bytes() {
         return bytesIn(data);
     }

@@ -11,12 +11,10 @@ import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Random;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
 /// Measures an [AgedStore] before and after its segments are packed, and compares it with
@@ -149,18 +147,12 @@ final class AgedTable {
     private void measureErasures(
             RidgelineClient client, PacedCommands commands, String title, int first, int count) {
         long began = System.nanoTime();
-        CompletableFuture<?> all =
-                CompletableFuture.runAsync(() -> {
-                    try {
-                        for (int stream = first; stream < first + count; stream++) {
-                            erase(client, stream);
-                        }
-                    } catch (IOException e) {
-                        throw new UncheckedIOException(e);
+        double p99Millis =
+                commands.p99MillisDuring(() -> {
+                    for (int stream = first; stream < first + count; stream++) {
+                        erase(client, stream);
                     }
                 });
-        double p99Millis = commands.p99Millis(all::isDone);
-        all.join();
         row(
                 "| %s | %.1f s | | %.1f ms |",
                 title, (System.nanoTime() - began) / 1e9 / count, p99Millis);

@@ -58,6 +58,7 @@ public final class Comparison implements Callable<Integer> {
                     Map.entry("--aged", List.of("--tags")),
                     Map.entry("--aged-growth", List.of()),
                     Map.entry("--rebuild", List.of()),
+                    Map.entry("--background", List.of()),
                     Map.entry("--calls", List.of("--seconds", "--warm-up", "--umadb")),
                     Map.entry("--targets", List.of("--previous")),
                     Map.entry("--turns", List.of("--seconds", "--warm-up", "--nodes")));
@@ -187,6 +188,12 @@ public final class Comparison implements Callable<Integer> {
             description =
                     "Only measure the rebuild of a node and a restore, with this many events (${FALLBACK-VALUE}). Prints a table.")
     int rebuildMillions;
+
+    @Option(
+            names = "--background",
+            description =
+                    "Only measure commands during a merge of the index, a backup and a rebuild. Prints a table.")
+    boolean onlyBackground;
 
     @Option(names = "--tags", description = "With --aged: give each event a tag.")
     boolean hasTags;
@@ -323,6 +330,10 @@ public final class Comparison implements Callable<Integer> {
             }
             inNewFolder((_, folder) ->
                     System.out.print(new RebuildTable(root, folder, rebuildMillions).measure()));
+        }
+        if (onlyBackground) {
+            inNewFolder(
+                    (_, folder) -> System.out.print(new BackgroundTable(root, folder).measure()));
         }
         if (onlyCalls) {
             inNewFolder((_, folder) ->

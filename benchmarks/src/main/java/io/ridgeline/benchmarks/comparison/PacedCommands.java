@@ -2,6 +2,8 @@ package io.ridgeline.benchmarks.comparison;
 
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -21,6 +23,11 @@ final class PacedCommands {
     private final RidgelineClient client;
     private final AtomicLong streams = new AtomicLong();
     private final long intervalNanos;
+
+    /// Work beside the commands.
+    interface Work {
+        void run() throws IOException;
+    }
 
     /// Measures the full rate, after a warm-up.
     PacedCommands(RidgelineClient client) {
@@ -42,6 +49,21 @@ final class PacedCommands {
     /// {@return the 99th percentile of the commands until a condition holds}
     double p99Millis(BooleanSupplier isOver) {
         return run(intervalNanos, isOver).getValueAtPercentile(99) / 1e6;
+    }
+
+    /// {@return the 99th percentile of the commands while another thread does some work}
+    double p99MillisDuring(Work work) {
+        CompletableFuture<?> done =
+                CompletableFuture.runAsync(() -> {
+                    try {
+                        work.run();
+                    } catch (IOException e) {
+                        throw new UncheckedIOException(e);
+                    }
+                });
+        double millis = p99Millis(done::isDone);
+        done.join();
+        return millis;
     }
 
     private Histogram run(long interval, BooleanSupplier isOver) {

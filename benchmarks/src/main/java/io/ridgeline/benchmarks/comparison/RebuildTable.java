@@ -3,27 +3,19 @@ package io.ridgeline.benchmarks.comparison;
 import static io.ridgeline.benchmarks.comparison.AgedStore.STREAM_EVENTS;
 
 import io.ridgeline.benchmarks.process.Processes;
-import io.ridgeline.client.NodeStatus;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.stream.Collectors;
 
 /// Measures how long it takes to get an [AgedStore] back: on one of three nodes that has lost its
 /// disk, and on a new node from a backup.
 ///
 /// @param folder an empty directory
 record RebuildTable(Path root, Path folder, int millions) {
-    private static final String LOST_NODE = "n3";
-    private static final Duration TIME_PER_MILLION_MAX = Duration.ofMinutes(20);
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
-
     /// {@return the table in Markdown}
     String measure() throws IOException {
         long events = millions * 1_000_000L;
@@ -54,51 +46,20 @@ record RebuildTable(Path root, Path folder, int millions) {
 
     /// {@return the time from the start of an empty node until it has all events}
     private long rebuild(RidgelineCluster cluster, Path data) throws IOException {
-        Map<Integer, Long> ends = watermarks(cluster.server("n1"));
-        // The rest of the data folder has the node's identity.
-        Path lost = data.resolve(LOST_NODE).resolve("data/storage-file");
-        long pid = Long.parseLong(Files.readString(lost.resolve("lock")).strip());
-        ProcessHandle process = ProcessHandle.of(pid).orElseThrow();
-        process.destroyForcibly();
-        process.onExit().join();
-        Processes.delete(lost);
+        EmptiedNode node = EmptiedNode.of(cluster, data);
         long began = System.nanoTime();
-        Processes.run(List.of(script(), "dev", "restart", LOST_NODE, "--data", data.toString()));
-        while (!hasReached(watermarks(cluster.server(LOST_NODE)), ends)) {
-            if (System.nanoTime() - began > TIME_PER_MILLION_MAX.toNanos() * millions) {
-                throw new IOException("the node has not caught up in time");
-            }
-            Processes.pause(POLL_INTERVAL);
-        }
+        node.start(root);
+        node.awaitRebuild(millions);
         return System.nanoTime() - began;
-    }
-
-    private static boolean hasReached(Map<Integer, Long> watermarks, Map<Integer, Long> ends) {
-        return ends.entrySet().stream()
-                .allMatch(end -> watermarks.getOrDefault(end.getKey(), 0L) >= end.getValue());
-    }
-
-    private static Map<Integer, Long> watermarks(String server) {
-        try (RidgelineClient client = RidgelineClient.connect(server)) {
-            return client.status().partitions().stream()
-                    .collect(
-                            Collectors.toMap(
-                                    NodeStatus.Partition::partition,
-                                    NodeStatus.Partition::watermark));
-        }
     }
 
     /// {@return the time that a command takes}
     private long run(RidgelineCluster cluster, String... arguments) throws IOException {
-        List<String> command = new ArrayList<>(List.of(script()));
+        List<String> command = new ArrayList<>(List.of(root.resolve("ridgeline").toString()));
         command.addAll(List.of(arguments));
         command.addAll(List.of("--server", cluster.servers(), "--timeout", "5m"));
         long began = System.nanoTime();
         Processes.run(command);
         return System.nanoTime() - began;
-    }
-
-    private String script() {
-        return root.resolve("ridgeline").toString();
     }
 }

@@ -1,0 +1,69 @@
+package io.ridgeline.benchmarks.comparison;
+
+import io.ridgeline.benchmarks.process.Processes;
+import io.ridgeline.client.NodeStatus;
+import io.ridgeline.client.RidgelineClient;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/// One of three nodes, which has lost its events.
+///
+/// @param data the data folder of the cluster
+/// @param ends the watermarks at the time of the loss, by partition
+record EmptiedNode(RidgelineCluster cluster, Path data, Map<Integer, Long> ends) {
+    private static final String NAME = "n3";
+    private static final Duration TIME_PER_MILLION_MAX = Duration.ofMinutes(20);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+
+    /// Kills the node, and deletes its events.
+    static EmptiedNode of(RidgelineCluster cluster, Path data) throws IOException {
+        Map<Integer, Long> ends = watermarks(cluster.server("n1"));
+        // The rest of the data folder has the node's identity.
+        Path lost = data.resolve(NAME).resolve("data/storage-file");
+        long pid = Long.parseLong(Files.readString(lost.resolve("lock")).strip());
+        ProcessHandle process = ProcessHandle.of(pid).orElseThrow();
+        process.destroyForcibly();
+        process.onExit().join();
+        Processes.delete(lost);
+        return new EmptiedNode(cluster, data, ends);
+    }
+
+    /// @param root the root directory of the project
+    void start(Path root) throws IOException {
+        String script = root.resolve("ridgeline").toString();
+        Processes.run(List.of(script, "dev", "restart", NAME, "--data", data.toString()));
+    }
+
+    /// Waits until the node has all lost events again.
+    ///
+    /// @param millions their number, which limits the time
+    void awaitRebuild(int millions) throws IOException {
+        long began = System.nanoTime();
+        while (!hasReachedEnds(watermarks(cluster.server(NAME)))) {
+            if (System.nanoTime() - began > TIME_PER_MILLION_MAX.toNanos() * millions) {
+                throw new IOException("the node has not caught up in time");
+            }
+            Processes.pause(POLL_INTERVAL);
+        }
+    }
+
+    private boolean hasReachedEnds(Map<Integer, Long> watermarks) {
+        return ends.entrySet().stream()
+                .allMatch(end -> watermarks.getOrDefault(end.getKey(), 0L) >= end.getValue());
+    }
+
+    private static Map<Integer, Long> watermarks(String server) {
+        try (RidgelineClient client = RidgelineClient.connect(server)) {
+            return client.status().partitions().stream()
+                    .collect(
+                            Collectors.toMap(
+                                    NodeStatus.Partition::partition,
+                                    NodeStatus.Partition::watermark));
+        }
+    }
+}
