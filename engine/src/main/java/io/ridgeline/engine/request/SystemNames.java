@@ -15,7 +15,7 @@ public final class SystemNames {
 
     /// {@return whether a stream, type, key or prefix is reserved for the system}
     public static boolean isReserved(String name) {
-        return name.startsWith("$");
+        return !name.isEmpty() && name.charAt(0) == '$';
     }
 
     /// {@return whether events of a type are system events} Metadata and placeholders are, too.

@@ -81,7 +81,9 @@ public record User(String name, Set<Role> roles, List<String> streamPrefixes) {
 
     /// {@return whether the user's rights extend to a stream}
     boolean mayAccess(String stream) {
-        return StreamPrefixes.match(
-                streamPrefixes, SystemNames.subjectOf(NoticeStreams.subjectOf(stream)));
+        // A replay asks for each event, and most users have no limits.
+        return streamPrefixes.isEmpty()
+                || StreamPrefixes.match(
+                        streamPrefixes, SystemNames.subjectOf(NoticeStreams.subjectOf(stream)));
     }
 }

@@ -5,6 +5,7 @@ import io.ridgeline.api.v1.PartitionPosition;
 import io.ridgeline.engine.lineage.PartitionEnd;
 import io.ridgeline.engine.order.LogMerge;
 import io.ridgeline.engine.request.SnapshotStreams;
+import io.ridgeline.engine.request.SystemNames;
 import io.ridgeline.runtime.access.CallAccess;
 import io.ridgeline.runtime.read.cursor.EventFilter;
 import io.ridgeline.runtime.read.cursor.PartitionCursor;
@@ -160,9 +161,7 @@ public abstract sealed class EventScan implements AutoCloseable permits SerialSc
     final boolean deliver(
             PartitionCursor cursor, Transaction transaction, Events event, long passed) {
         boolean goesOn = true;
-        if (!scope.access().canSee(event)
-                || scope.filter().hides(event)
-                || (!scope.isOfStream() && SnapshotStreams.contains(event.stream()))) {
+        if (!scope.access().canSee(event) || isUnrequested(event)) {
             cursor.onGap();
         } else if (scope.filter().matches(event)) {
             eventsLeft--;
@@ -170,6 +169,14 @@ public abstract sealed class EventScan implements AutoCloseable permits SerialSc
         }
         sink.onPassed(passed);
         return goesOn && eventsLeft > 0;
+    }
+
+    /// {@return whether an event is a notice or a snapshot that the reader has not asked for}
+    private boolean isUnrequested(Events event) {
+        String stream = event.stream();
+        return SystemNames.isReserved(stream)
+                && (scope.filter().hides(event)
+                        || (!scope.isOfStream() && SnapshotStreams.contains(stream)));
     }
 
     final void onEnded(ScanLane lane, PartitionEnd end) {
