@@ -332,8 +332,8 @@ public final class Comparison implements Callable<Integer> {
                     System.out.print(new RebuildTable(root, folder, rebuildMillions).measure()));
         }
         if (onlyBackground) {
-            inNewFolder(
-                    (_, folder) -> System.out.print(new BackgroundTable(root, folder).measure()));
+            inNewFolder((_, folder) ->
+                    System.out.print(new BackgroundWorkTable(root, folder).measure()));
         }
         if (onlyCalls) {
             inNewFolder((_, folder) ->

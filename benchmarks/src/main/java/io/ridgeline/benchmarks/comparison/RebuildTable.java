@@ -46,7 +46,7 @@ record RebuildTable(Path root, Path folder, int millions) {
 
     /// {@return the time from the start of an empty node until it has all events}
     private long rebuild(RidgelineCluster cluster, Path data) throws IOException {
-        EmptiedNode node = EmptiedNode.of(cluster, data);
+        WipedNode node = WipedNode.of(cluster, data);
         long began = System.nanoTime();
         node.start(root);
         node.awaitRebuild(millions);

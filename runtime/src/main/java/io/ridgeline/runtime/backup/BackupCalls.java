@@ -52,7 +52,7 @@ public final class BackupCalls {
                 new BackupReads(
                         context,
                         reads,
-                        new BackupPace(
+                        new BackupThrottle(
                                 () -> countEvents(context.partitions()),
                                 System::nanoTime,
                                 reads.executor(),

@@ -31,7 +31,7 @@ public final class ErasureService {
     private final LogViews views;
     private final Receipts receipts;
     private final SnapshotSweep snapshots = new SnapshotSweep();
-    private final LastNotices lastNotices = new LastNotices();
+    private final LastNoticeCache lastNotices = new LastNoticeCache();
     private final BlockingCalls calls = new BlockingCalls("erasures", 16);
 
     /// @param running returns null until the node has opened its partitions

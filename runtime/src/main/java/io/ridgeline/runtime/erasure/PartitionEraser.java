@@ -33,7 +33,7 @@ final class PartitionEraser {
 
     private final NodeContext context;
     private final ReadService reads;
-    private final LastNotices lastNotices;
+    private final LastNoticeCache lastNotices;
     private final Runnable onEffect;
     private LogView log;
 
@@ -44,7 +44,7 @@ final class PartitionEraser {
     PartitionEraser(
             NodeContext context,
             ReadService reads,
-            LastNotices lastNotices,
+            LastNoticeCache lastNotices,
             LogView log,
             Runnable onEffect) {
         this.context = context;
@@ -142,7 +142,7 @@ final class PartitionEraser {
         return true;
     }
 
-    private boolean exists(LastNotices.Notice notice) {
+    private boolean exists(LastNoticeCache.Notice notice) {
         return log.confirmed().event(notice.partitionKey(), notice.id()).isPresent();
     }
 

@@ -7,7 +7,7 @@ import java.util.function.LongSupplier;
 
 /// Runs the reads of backups. While clients write, it runs one at a time, and only for a quarter of
 /// the time. Thread-safe.
-final class BackupPace implements Executor {
+final class BackupThrottle implements Executor {
     /// Enough for two backups. Further reads are not paced, since they would wait for too long.
     static final int PACED_READS_MAX = 8;
 
@@ -28,7 +28,7 @@ final class BackupPace implements Executor {
     /// @param events returns a number that changes with each append
     /// @param clock returns nanoseconds
     /// @param pool for the reads that are not paced
-    BackupPace(LongSupplier events, LongSupplier clock, Executor pool, Executor singleThread) {
+    BackupThrottle(LongSupplier events, LongSupplier clock, Executor pool, Executor singleThread) {
         this.events = events;
         this.clock = clock;
         this.pool = pool;

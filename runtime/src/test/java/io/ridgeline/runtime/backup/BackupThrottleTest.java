@@ -8,24 +8,24 @@ import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 
 @NullMarked
-class BackupPaceTest {
+class BackupThrottleTest {
     private final Queue<Runnable> pool = new ArrayDeque<>();
     private final Queue<Runnable> paced = new ArrayDeque<>();
     private long events;
     private long nanos;
-    private final BackupPace pace =
-            new BackupPace(() -> events, () -> nanos, pool::add, paced::add);
+    private final BackupThrottle throttle =
+            new BackupThrottle(() -> events, () -> nanos, pool::add, paced::add);
 
     private boolean isPaced() {
         int before = pool.size();
-        pace.execute(() -> {});
+        throttle.execute(() -> {});
         return pool.size() == before;
     }
 
     @Test
     void readsArePacedUntilNoEventHasArrivedForAWhile() {
         assertThat(isPaced()).isTrue();
-        nanos += BackupPace.BUSY_NANOS - 1;
+        nanos += BackupThrottle.BUSY_NANOS - 1;
         assertThat(isPaced()).isTrue();
         nanos++;
         assertThat(isPaced()).isFalse();
@@ -36,7 +36,7 @@ class BackupPaceTest {
 
     @Test
     void onlySoManyReadsWaitForTheirTurn() {
-        for (int i = 0; i < BackupPace.PACED_READS_MAX; i++) {
+        for (int i = 0; i < BackupThrottle.PACED_READS_MAX; i++) {
             assertThat(isPaced()).isTrue();
         }
         assertThat(isPaced()).isFalse();

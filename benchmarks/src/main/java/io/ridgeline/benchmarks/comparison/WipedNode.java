@@ -15,13 +15,13 @@ import java.util.stream.Collectors;
 ///
 /// @param data the data folder of the cluster
 /// @param ends the watermarks at the time of the loss, by partition
-record EmptiedNode(RidgelineCluster cluster, Path data, Map<Integer, Long> ends) {
+record WipedNode(RidgelineCluster cluster, Path data, Map<Integer, Long> ends) {
     private static final String NAME = "n3";
     private static final Duration TIME_PER_MILLION_MAX = Duration.ofMinutes(20);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
     /// Kills the node, and deletes its events.
-    static EmptiedNode of(RidgelineCluster cluster, Path data) throws IOException {
+    static WipedNode of(RidgelineCluster cluster, Path data) throws IOException {
         Map<Integer, Long> ends = watermarks(cluster.server("n1"));
         // The rest of the data folder has the node's identity.
         Path lost = data.resolve(NAME).resolve("data/storage-file");
@@ -30,7 +30,7 @@ record EmptiedNode(RidgelineCluster cluster, Path data, Map<Integer, Long> ends)
         process.destroyForcibly();
         process.onExit().join();
         Processes.delete(lost);
-        return new EmptiedNode(cluster, data, ends);
+        return new WipedNode(cluster, data, ends);
     }
 
     /// @param root the root directory of the project

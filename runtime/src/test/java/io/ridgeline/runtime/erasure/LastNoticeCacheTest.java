@@ -11,7 +11,7 @@ import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 
 @NullMarked
-class LastNoticesTest {
+class LastNoticeCacheTest {
     private static final PartitionId PARTITION = new PartitionId(0);
 
     private static Transaction withId(int id) {
@@ -20,10 +20,11 @@ class LastNoticesTest {
 
     @Test
     void aNoticeIsKnownOnlyForItsRecordAndPartition() {
-        LastNotices notices = new LastNotices();
-        LastNotices.Notice known = notices.put(PARTITION, withId(1), withId(2));
+        LastNoticeCache notices = new LastNoticeCache();
+        LastNoticeCache.Notice known = notices.put(PARTITION, withId(1), withId(2));
 
-        assertThat(known).isEqualTo(new LastNotices.Notice(new UUID(0, 1), "key", new UUID(0, 2)));
+        assertThat(known)
+                .isEqualTo(new LastNoticeCache.Notice(new UUID(0, 1), "key", new UUID(0, 2)));
         assertThat(notices.get(PARTITION, withId(1))).contains(known);
         assertThat(notices.get(PARTITION, withId(3))).isEmpty();
         assertThat(notices.get(new PartitionId(1), withId(1))).isEmpty();

@@ -10,7 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 /// Remembers the last of the [Notices] of one erasure in each partition. Every call and receipt
 /// looks for it in all logs, and would otherwise read the erased events again to derive it.
 /// Thread-safe.
-final class LastNotices {
+final class LastNoticeCache {
     /// The id of a notice, with that of its erasure's record.
     record Notice(UUID recordId, String partitionKey, UUID id) {}
 

@@ -12,7 +12,7 @@ import java.util.List;
 
 /// Measures [PacedCommands] while a node merges its index, is backed up, or is rebuilt. [AgedTable]
 /// does so for packing and erasing.
-final class BackgroundTable {
+final class BackgroundWorkTable {
     private static final Duration USUAL_TIME = Duration.ofSeconds(15);
     private static final Duration FAILOVER_TIME = Duration.ofSeconds(5);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
@@ -38,7 +38,7 @@ final class BackgroundTable {
     private int filledStreams;
 
     /// @param folder an empty directory
-    BackgroundTable(Path root, Path folder) {
+    BackgroundWorkTable(Path root, Path folder) {
         this.root = root;
         this.folder = folder;
     }
@@ -109,7 +109,7 @@ final class BackgroundTable {
             new AgedStore(data, 1_000_000 / STREAM_EVENTS, false).fill(client);
             PacedCommands commands = new PacedCommands(client);
             double usualMillis = commands.p99Millis(PacedCommands.until(USUAL_TIME));
-            EmptiedNode node = EmptiedNode.of(cluster, data);
+            WipedNode node = WipedNode.of(cluster, data);
             // The failover and the start of a JVM on the same processors are not part of a rebuild.
             double _ = commands.p99Millis(PacedCommands.until(FAILOVER_TIME));
             node.start(root);
