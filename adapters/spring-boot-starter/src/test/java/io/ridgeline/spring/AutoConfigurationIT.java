@@ -111,9 +111,6 @@ class AutoConfigurationIT {
         try (Socket absent = new Socket()) {
             connectedTo(absent)
                     .withPropertyValues("ridgeline.timeout=200ms")
-                    .withBean(
-                            RidgelineClientCustomizer.class,
-                            () -> RidgelineClient.Builder::failFast)
                     .withBean(Projection.class)
                     .run(context ->
                             assertThat(detail(context, "group.books"))
