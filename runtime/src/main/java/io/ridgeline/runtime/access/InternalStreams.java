@@ -1,6 +1,8 @@
 package io.ridgeline.runtime.access;
 
 import io.ridgeline.engine.request.SnapshotStreams;
+import io.ridgeline.engine.request.SystemNames;
+import java.util.Set;
 
 /// The streams that nodes keep for themselves in the partitions of clients. Clients can neither
 /// append to them nor see their events.
@@ -29,18 +31,22 @@ public final class InternalStreams {
     /// The beginning of the names of these streams.
     public static final String RANKS_PREFIX = "$ranks/";
 
+    private static final Set<String> NAMES =
+            Set.of(
+                    SCHEMAS,
+                    GROUPS,
+                    PARKED_ERRORS,
+                    RETENTION,
+                    RETENTION_PROGRESS,
+                    ERASURE_REQUESTS,
+                    RANKS);
+
     private InternalStreams() {}
 
     /// {@return whether a stream is one of these}
     public static boolean contains(String stream) {
-        return stream.equals(SCHEMAS)
-                || stream.equals(ERASURE_REQUESTS)
-                || stream.equals(GROUPS)
-                || stream.equals(PARKED_ERRORS)
-                || stream.equals(RETENTION)
-                || stream.equals(RETENTION_PROGRESS)
-                || stream.startsWith(RANKS_PREFIX)
-                || stream.equals(RANKS);
+        return SystemNames.isReserved(stream)
+                && (NAMES.contains(stream) || stream.startsWith(RANKS_PREFIX));
     }
 
     /// {@return whether lists of streams and exports leave a stream out}

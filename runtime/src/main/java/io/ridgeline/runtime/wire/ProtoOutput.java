@@ -127,23 +127,9 @@ public final class ProtoOutput {
     }
 
     public void text(int field, String value) {
-        if (value.isEmpty()) {
-            return;
+        if (!value.isEmpty()) {
+            sized(field, value.getBytes(StandardCharsets.UTF_8));
         }
-        int length = value.length();
-        int before = at;
-        sizedHeader(field, length);
-        for (int i = 0; i < length; i++) {
-            char c = value.charAt(i);
-            if (c >= 0x80) {
-                // Rare: most names are ASCII, and then need no array of their own.
-                at = before;
-                sized(field, value.getBytes(StandardCharsets.UTF_8));
-                return;
-            }
-            bytes[at + i] = (byte) c;
-        }
-        at += length;
     }
 
     public void sized(int field, byte[] value) {
