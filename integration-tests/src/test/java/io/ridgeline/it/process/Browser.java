@@ -231,7 +231,6 @@ public final class Browser implements AutoCloseable {
     }
 
     private void stopProcesses() {
-        driver.process().descendants().forEach(ProcessHandle::destroyForcibly);
         driver.close();
         http.shutdownNow();
     }
