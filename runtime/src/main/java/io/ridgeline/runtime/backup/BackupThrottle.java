@@ -1,15 +1,15 @@
 package io.ridgeline.runtime.backup;
 
 import java.util.concurrent.Executor;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 
 /// Runs the reads of backups. While clients write, it runs one at a time, and only for a quarter of
 /// the time. Thread-safe.
 final class BackupThrottle implements Executor {
-    /// Enough for two backups. Further reads are not paced, since they would wait for too long.
-    static final int PACED_READS_MAX = 8;
+    /// A read that has waited this long is not paced, or its call could time out. That happens on a
+    /// slow disk, and with several backups at once.
+    static final long WAIT_NANOS_MAX = 500_000_000;
 
     /// The time after an append for which the node counts as busy.
     static final long BUSY_NANOS = 1_000_000_000;
@@ -21,7 +21,6 @@ final class BackupThrottle implements Executor {
     private final LongSupplier clock;
     private final Executor pool;
     private final Executor singleThread;
-    private final Semaphore places = new Semaphore(PACED_READS_MAX);
     private long knownEvents = -1;
     private long changedNanos;
 
@@ -37,8 +36,9 @@ final class BackupThrottle implements Executor {
 
     @Override
     public void execute(Runnable read) {
-        if (isBusy() && places.tryAcquire()) {
-            singleThread.execute(() -> runAndPause(read));
+        if (isBusy()) {
+            long queuedAt = clock.getAsLong();
+            singleThread.execute(() -> runAndPause(read, queuedAt));
         } else {
             pool.execute(read);
         }
@@ -54,13 +54,13 @@ final class BackupThrottle implements Executor {
         return now - changedNanos < BUSY_NANOS;
     }
 
-    private void runAndPause(Runnable read) {
+    private void runAndPause(Runnable read, long queuedAt) {
         long began = clock.getAsLong();
-        try {
-            read.run();
-        } finally {
-            places.release();
+        if (began - queuedAt >= WAIT_NANOS_MAX) {
+            pool.execute(read);
+            return;
         }
+        read.run();
         long ended = clock.getAsLong();
         long resumeAt = ended + Math.min(PAUSE_FACTOR * (ended - began), PAUSE_NANOS_MAX);
         while (resumeAt - clock.getAsLong() > 0 && !Thread.currentThread().isInterrupted()) {

@@ -3,6 +3,8 @@ package io.ridgeline.runtime.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Queue;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
@@ -35,14 +37,18 @@ class BackupThrottleTest {
     }
 
     @Test
-    void onlySoManyReadsWaitForTheirTurn() {
-        for (int i = 0; i < BackupThrottle.PACED_READS_MAX; i++) {
-            assertThat(isPaced()).isTrue();
-        }
-        assertThat(isPaced()).isFalse();
+    void aReadThatHasWaitedForTooLongIsNotPaced() {
+        List<String> done = new ArrayList<>();
+        throttle.execute(() -> done.add("first"));
+        throttle.execute(() -> done.add("second"));
 
+        nanos += BackupThrottle.WAIT_NANOS_MAX - 1;
         paced.remove().run();
+        nanos++;
+        paced.remove().run();
+        assertThat(done).containsExactly("first");
 
-        assertThat(isPaced()).isTrue();
+        pool.remove().run();
+        assertThat(done).containsExactly("first", "second");
     }
 }
