@@ -260,6 +260,8 @@ public final class Group {
 
     /// Joins the group, and handles events on threads of its own until the member is closed. Blocks
     /// for the first attempt to join. If that finds no node or no quorum, the member keeps trying.
+    /// If its client [fails fast][RidgelineClient.Builder#failFast] and no server accepts a
+    /// connection, it [ends][GroupMember#done] instead.
     ///
     /// @throws RidgelineException if the group refuses the member
     public GroupMember start(GroupHandler handler) {

@@ -149,7 +149,8 @@ public final class GroupMember implements AutoCloseable {
     }
 
     /// {@return a future that completes when the member has been closed} It fails if the member
-    /// ends by itself: the group was deleted, its user has lost access, or the client was closed.
+    /// ends by itself: the group was deleted, its user has lost access, the client was closed, or
+    /// the client fails fast and the member has reached no server.
     public CompletableFuture<Void> done() {
         return done;
     }
