@@ -29,7 +29,7 @@ public final class PerformanceReport {
                             toPostgres("Three nodes")),
                     new Section(
                             "calls",
-                            "--calls --seconds 3 --warm-up 6",
+                            "--calls --seconds 3 --warm-up 20",
                             new BarChart(
                                     "Calls per second, as a ratio to UmaDB",
                                     Scale.RATIO,
