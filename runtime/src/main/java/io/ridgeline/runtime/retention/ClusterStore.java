@@ -197,14 +197,24 @@ final class ClusterStore implements RetentionStore {
     }
 
     private CompletableFuture<AppendResult> submit(PlannedTrim trim) {
+        long micros = context.time().clock().ownWallMicros();
         return InternalAppend.submit(
                 context.partitions().ofKey(trim.stream().partitionKey()),
                 new Trim(trim.stream(), trim.lastVersion(), 0)
-                        .toTransaction(UUID.randomUUID(), context.time().clock().ownWallMicros()),
+                        .toTransaction(timeOrderedId(micros), micros),
                 List.of(
                         new StreamCondition(
                                 MetadataHistory.streamOf(trim.stream()),
                                 Expectation.nextVersion(trim.nextMetadataVersion()))));
+    }
+
+    /// {@return a UUID of version 7} A trim is kept for good, and such ids compress better than
+    /// random ones.
+    private static UUID timeOrderedId(long micros) {
+        long version = 0x7000;
+        return new UUID(
+                (micros / 1_000) << 16 | version | (micros % 1_000),
+                UUID.randomUUID().getLeastSignificantBits());
     }
 
     private final class StoredStream implements StreamView {

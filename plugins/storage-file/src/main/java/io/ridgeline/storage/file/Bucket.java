@@ -329,6 +329,7 @@ final class Bucket implements LogBucket {
     public void allowFormatsOf(int logVersion) {
         if (logVersion >= FileStorage.PACKED_LOG_VERSION) {
             segmentCompactor.allowPacking();
+            compactor.allowDenseRows();
         }
     }
 

@@ -119,8 +119,9 @@ class PackingTest {
         return new String(bytes, StandardCharsets.ISO_8859_1);
     }
 
+    /// {@return the part of an entry after its checksum, which a block does not have}
     private static String text(Entry entry) {
-        return StandardCharsets.ISO_8859_1.decode(entry.encoded()).toString();
+        return StandardCharsets.ISO_8859_1.decode(entry.encoded()).toString().substring(8);
     }
 
     /// {@return the entries of the block with an entry, which is damaged now}
@@ -145,6 +146,27 @@ class PackingTest {
 
         pack();
         assertThat(formatVersion()).isEqualTo(7);
+    }
+
+    @Test
+    void runsGetDenseRowsOnlyOnceTheUpgradeIsFinished() {
+        bucket.allowFormatsOf(6);
+        fill();
+        assertThat(versionsOfStreamTables()).containsOnly(1);
+
+        bucket.allowFormatsOf(7);
+        fill();
+        assertThat(versionsOfStreamTables()).contains(2);
+        assertThat(problems()).isEmpty();
+    }
+
+    private List<Integer> versionsOfStreamTables() {
+        int fromEnd = 48;
+        return disk.paths().stream()
+                .filter(path -> path.endsWith(".streams"))
+                .map(disk::bytes)
+                .map(bytes -> ByteBuffer.wrap(bytes).getInt(bytes.length - fromEnd))
+                .toList();
     }
 
     @Test

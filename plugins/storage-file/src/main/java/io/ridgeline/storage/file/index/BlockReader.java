@@ -37,6 +37,9 @@ final class BlockReader implements AutoCloseable {
     static final int MAGIC = 0x52_4C_49_31;
     static final int VERSION = 1;
 
+    /// The version of a [PostingTable] with dense rows.
+    static final int DENSE_VERSION = 2;
+
     /// The maximum length of a block's content.
     static final int CONTENT_BYTES_MAX = 8192;
 
@@ -58,6 +61,7 @@ final class BlockReader implements AutoCloseable {
     private final MemorySegment bytes;
     private final PageLoader pages;
     private final ByteBuffer summary;
+    private final int version;
     private final long rowCount;
     private final long blockCount;
     private final long directory;
@@ -77,9 +81,10 @@ final class BlockReader implements AutoCloseable {
                 throw damaged("footer");
             }
             ByteBuffer end = access(() -> copy(footer, FOOTER_BYTES));
+            version = end.getInt(8);
             if (end.getInt(0) != MAGIC
                     || end.getInt(4) != checksum(end.slice(8, FOOTER_BYTES - 8))
-                    || end.getInt(8) != VERSION) {
+                    || (version != VERSION && version != DENSE_VERSION)) {
                 throw damaged("footer");
             }
             int summaryBytes = end.getInt(12);
@@ -130,6 +135,10 @@ final class BlockReader implements AutoCloseable {
         DamagedIndexException damage = damaged("content of a block");
         damage.initCause(cause);
         return damage;
+    }
+
+    int version() {
+        return version;
     }
 
     long rowCount() {

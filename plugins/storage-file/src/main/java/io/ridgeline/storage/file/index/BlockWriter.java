@@ -98,8 +98,9 @@ final class BlockWriter {
 
     /// Writes the rest of the file and syncs it.
     ///
+    /// @param version that of the blocks' content
     /// @param summary a few bytes that are read when the file is opened
-    void finish(ByteBuffer summary) throws IOException {
+    void finish(int version, ByteBuffer summary) throws IOException {
         if (isPending) {
             writePending(-1, -1);
         }
@@ -114,7 +115,7 @@ final class BlockWriter {
         ByteBuffer end = ByteBuffer.allocate(summary.remaining() + BlockReader.FOOTER_BYTES);
         end.put(summary.duplicate());
         int footer = end.position();
-        end.putInt(BlockReader.MAGIC).putInt(0).putInt(BlockReader.VERSION);
+        end.putInt(BlockReader.MAGIC).putInt(0).putInt(version);
         end.putInt(summary.remaining()).putLong(rowCount).putLong(directorySize / 3);
         end.putLong(directoryAt).putLong(filterBlocks);
         end.putInt(BlockReader.checksum(summary.duplicate())).putInt(0);

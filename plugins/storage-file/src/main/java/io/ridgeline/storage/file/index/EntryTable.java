@@ -386,7 +386,7 @@ final class EntryTable implements AutoCloseable {
                 summary.putInt(range.logId).putLong(range.firstIndex).putLong(range.lastIndex);
                 summary.putLong(range.firstSequence).putLong(range.nextSequence);
             }
-            out.finish(summary.flip());
+            out.finish(BlockReader.VERSION, summary.flip());
         }
 
         @Override

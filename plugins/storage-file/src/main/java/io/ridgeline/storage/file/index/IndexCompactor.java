@@ -38,6 +38,7 @@ public final class IndexCompactor implements AutoCloseable {
     private final SpareTables spareTables;
 
     private volatile @Nullable SortedRunMerger merger;
+    private volatile boolean isDense;
 
     /// The runs that an [IndexEraser] works on. Neither they nor older ones are merged.
     private volatile List<SortedRun> reserved = List.of();
@@ -66,6 +67,11 @@ public final class IndexCompactor implements AutoCloseable {
         this.syncedEnd = syncedEnd;
         this.repairs = repairs;
         this.spareTables = spareTables;
+    }
+
+    /// Gives new runs dense rows, which release 0.3 cannot read. Any thread may call it.
+    public void allowDenseRows() {
+        isDense = true;
     }
 
     /// Opens the runs that the manifest names.
@@ -157,7 +163,7 @@ public final class IndexCompactor implements AutoCloseable {
         boolean done = false;
         try {
             PostingSorter sorter = spareTables.takeSorter();
-            flush.write(disk, folder.path(), number, sorter);
+            flush.write(disk, folder.path(), number, sorter, isDense);
             spareTables.keep(sorter);
             SortedRun run = SortedRun.open(disk, folder.path(), number);
             done = true;
@@ -233,7 +239,8 @@ public final class IndexCompactor implements AutoCloseable {
         boolean done = false;
         try {
             SortedRunMerger created =
-                    new SortedRunMerger(disk, folder.path(), number, runs, logsInUse, filter);
+                    new SortedRunMerger(
+                            disk, folder.path(), number, runs, logsInUse, filter, isDense);
             done = true;
             return created;
         } finally {

@@ -60,7 +60,9 @@ final class IndexFlush {
     /// Writes the files of the run. They are durable when this returns.
     ///
     /// @param sorter sorts the postings; what it contains is lost
-    void write(Disk disk, String folder, int number, PostingSorter sorter) throws IOException {
+    /// @param isDense whether its [PostingTable]s get dense rows
+    void write(Disk disk, String folder, int number, PostingSorter sorter, boolean isDense)
+            throws IOException {
         try (EntryTable.Writer out =
                 new EntryTable.Writer(disk, SortedRun.entriesPath(folder, number))) {
             for (var log : new TreeMap<>(tails).entrySet()) {
@@ -71,9 +73,9 @@ final class IndexFlush {
         for (PostingKind kind : PostingKind.values()) {
             String path = SortedRun.path(folder, number, kind);
             if (kind == PostingKind.FILTERS) {
-                writeFilters(disk, path, sorter);
+                writeFilters(disk, path, sorter, isDense);
             } else {
-                write(disk, path, kind, sorter);
+                write(disk, path, kind, sorter, isDense);
             }
         }
         writeNames(disk, SortedRun.namesPath(folder, number));
@@ -94,7 +96,8 @@ final class IndexFlush {
         }
     }
 
-    private void write(Disk disk, String path, PostingKind kind, PostingSorter postings)
+    private void write(
+            Disk disk, String path, PostingKind kind, PostingSorter postings, boolean isDense)
             throws IOException {
         postings.clear();
         for (MemTable table : tables) {
@@ -113,7 +116,7 @@ final class IndexFlush {
         }
         PackedTerms.Merger merger = new PackedTerms.Merger(packed);
         long keys = postings.keyCount() + packed.stream().mapToLong(PackedTerms::count).sum();
-        try (PostingTable.Writer out = new PostingTable.Writer(disk, path, kind, keys)) {
+        try (PostingTable.Writer out = new PostingTable.Writer(disk, path, kind, keys, isDense)) {
             for (int i = 0; i < postings.count(); i++) {
                 merger.writeBefore(postings.key(i), postings.second(i), out);
                 out.add(postings.key(i), postings.second(i), postings.third(i));
@@ -128,7 +131,8 @@ final class IndexFlush {
     }
 
     /// Sorts the keys in slices, by their upper bits.
-    private void writeFilters(Disk disk, String path, PostingSorter sorter) throws IOException {
+    private void writeFilters(Disk disk, String path, PostingSorter sorter, boolean isDense)
+            throws IOException {
         long[] rows = {0};
         BitSet seen = new BitSet(1 << SEEN_BITS);
         forEachFilterKey((key, _) -> {
@@ -139,7 +143,7 @@ final class IndexFlush {
         long keys = seen.cardinality() < (1 << SEEN_BITS) / 8 ? seen.cardinality() : rows[0];
         long slices = rows[0] / SORTED_KEYS + 1;
         try (PostingTable.Writer out =
-                new PostingTable.Writer(disk, path, PostingKind.FILTERS, keys)) {
+                new PostingTable.Writer(disk, path, PostingKind.FILTERS, keys, isDense)) {
             for (long slice = 0; slice < slices; slice++) {
                 long wanted = slice;
                 sorter.clear();

@@ -199,7 +199,7 @@ final class NameTable implements AutoCloseable {
         /// Writes the rest of the file and syncs it.
         void finish() throws IOException {
             endGroup();
-            out.finish(ByteBuffer.wrap(EMPTY));
+            out.finish(BlockReader.VERSION, ByteBuffer.wrap(EMPTY));
         }
 
         @Override

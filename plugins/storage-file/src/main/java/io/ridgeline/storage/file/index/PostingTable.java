@@ -16,6 +16,17 @@ import java.nio.ByteBuffer;
 /// | --- | --- | --- |
 /// | with versions | version | log index of the entry |
 /// | without versions | log index of the entry | – |
+///
+/// A block has the number of its rows, and the rows, as varints. Each number is the difference to
+/// the previous row; with a new key, the other columns begin at 0 again.
+///
+/// ```
+/// row        key, second, signed third if there is one
+/// dense row  second × 2 + 1 if the key is new, key if it is new, signed third if it is stored
+/// ```
+///
+/// A dense table has [BlockReader#DENSE_VERSION], and omits a third column that equals the second.
+/// Release 0.3 would take it for damaged, and rebuild the index.
 final class PostingTable implements AutoCloseable {
     private static final int BLOCK_ROWS = 128;
 
@@ -25,13 +36,21 @@ final class PostingTable implements AutoCloseable {
     private static final int DROPPED_BITS = 64 - Hashes.STORED_BITS;
 
     private final BlockReader blocks;
-    private final boolean hasVersions;
+    private final PostingKind kind;
+    private final boolean isDense;
+    private final boolean storesThird;
     private final IdRange idRange;
 
     PostingTable(Disk disk, String path, PostingKind kind) throws IOException {
         this.blocks = new BlockReader(disk, path);
-        this.hasVersions = kind.hasVersions;
+        this.kind = kind;
+        this.isDense = blocks.version() == BlockReader.DENSE_VERSION;
+        this.storesThird = storesThird(kind, isDense);
         this.idRange = IdRange.decode(blocks.summary());
+    }
+
+    private static boolean storesThird(PostingKind kind, boolean isDense) {
+        return isDense ? kind == PostingKind.STREAMS : kind.hasVersions;
     }
 
     /// {@return a key with only the bits that are stored}
@@ -206,16 +225,15 @@ final class PostingTable implements AutoCloseable {
 
         private void readRow() {
             try {
-                long step = content.unsigned();
+                long first = content.unsigned();
+                long step = isDense ? ((first & 1) == 0 ? 0 : content.unsigned()) : first;
                 if (step != 0) {
                     key += step << DROPPED_BITS;
                     second = 0;
                     third = 0;
                 }
-                second += content.unsigned();
-                if (hasVersions) {
-                    third += content.signed();
-                }
+                second += isDense ? first >>> 1 : content.unsigned();
+                third = storesThird ? third + content.signed() : kind.third(second);
             } catch (BufferUnderflowException e) {
                 throw blocks.malformed(e);
             }
@@ -229,7 +247,8 @@ final class PostingTable implements AutoCloseable {
 
         private final DiskFile file;
         private final BlockWriter out;
-        private final boolean hasVersions;
+        private final PostingKind kind;
+        private final boolean isDense;
         private final int blockRows;
         private final ByteBuffer rows = ByteBuffer.allocate(BLOCK_ROWS * ROW_BYTES_MAX);
         private final ByteBuffer content = ByteBuffer.allocate(BLOCK_ROWS * ROW_BYTES_MAX + 10);
@@ -244,12 +263,14 @@ final class PostingTable implements AutoCloseable {
 
         /// @param keysMax the number of distinct keys for which the Bloom filter is made; more keys
         ///   only make it less selective
-        Writer(Disk disk, String path, PostingKind kind, long keysMax) throws IOException {
+        Writer(Disk disk, String path, PostingKind kind, long keysMax, boolean isDense)
+                throws IOException {
             this.file = disk.open(path, true);
             file.truncate(0);
             this.out = new BlockWriter(file, keysMax);
             this.blockRows = kind == PostingKind.STREAMS ? STREAM_BLOCK_ROWS : BLOCK_ROWS;
-            this.hasVersions = kind.hasVersions;
+            this.kind = kind;
+            this.isDense = isDense;
         }
 
         void add(long fullKey, long second, long third) throws IOException {
@@ -266,20 +287,35 @@ final class PostingTable implements AutoCloseable {
                 lastSecond = 0;
                 lastThird = 0;
             }
-            Varints.put(rows, (key - lastKey) >>> DROPPED_BITS);
             if (key != lastKey) {
                 lastSecond = 0;
                 lastThird = 0;
             }
-            Varints.put(rows, second - lastSecond);
-            if (hasVersions) {
+            putSteps((key - lastKey) >>> DROPPED_BITS, second - lastSecond);
+            if (storesThird(kind, isDense)) {
                 Varints.putSigned(rows, third - lastThird);
+            } else if (third != kind.third(second)) {
+                throw new IllegalStateException(
+                        "a posting in %s has version %d and index %d"
+                                .formatted(kind, second, third));
             }
             lastKey = key;
             lastSecond = second;
             lastThird = third;
             if (++count == blockRows) {
                 endBlock();
+            }
+        }
+
+        private void putSteps(long key, long second) {
+            if (!isDense) {
+                Varints.put(rows, key);
+                Varints.put(rows, second);
+            } else if (key == 0) {
+                Varints.put(rows, second << 1);
+            } else {
+                Varints.put(rows, second << 1 | 1);
+                Varints.put(rows, key);
             }
         }
 
@@ -299,7 +335,7 @@ final class PostingTable implements AutoCloseable {
         /// @param idRange the range of the event ids; empty for other kinds
         void finish(IdRange idRange) throws IOException {
             endBlock();
-            out.finish(idRange.encode());
+            out.finish(isDense ? BlockReader.DENSE_VERSION : BlockReader.VERSION, idRange.encode());
         }
 
         @Override

@@ -49,13 +49,15 @@ final class SortedRunMerger implements AutoCloseable {
 
     /// @param runs the runs to merge, oldest entries first; the caller holds them
     /// @param isLogInUse tests the id of a log
+    /// @param isDense whether the new [PostingTable]s get dense rows
     SortedRunMerger(
             Disk disk,
             String folder,
             int number,
             List<SortedRun> runs,
             IntPredicate isLogInUse,
-            RowFilter filter)
+            RowFilter filter,
+            boolean isDense)
             throws IOException {
         this.filter = filter;
         this.disk = disk;
@@ -75,7 +77,7 @@ final class SortedRunMerger implements AutoCloseable {
             long keys = runs.stream().mapToLong(run -> run.postings(kind).keysMax()).sum();
             postings.add(
                     new PostingTable.Writer(
-                            disk, SortedRun.path(folder, number, kind), kind, keys));
+                            disk, SortedRun.path(folder, number, kind), kind, keys, isDense));
         }
     }
 

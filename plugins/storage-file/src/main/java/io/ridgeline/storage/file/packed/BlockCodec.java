@@ -12,8 +12,9 @@ import org.jspecify.annotations.Nullable;
 /// Compresses blocks. A stored block is one frame and its [Seal]. No block depends on another one
 /// or on a dictionary. Thread-safe.
 ///
-/// Several entries form a [DeltaFrame], since a lookup decompresses all of them to get one.
-/// Anything that is only read as a whole gets a zstd frame, which is smaller and slower.
+/// Several entries form a [DeltaFrame], since a lookup decompresses all of them to get one, and
+/// share a [checksum][EntryChecksums]. Anything that is only read as a whole gets a zstd frame,
+/// which is smaller and slower.
 final class BlockCodec {
     /// A decompressor has a buffer of 128 KiB, and virtual threads are too many to get one each.
     private static final BlockingQueue<ZstdDecompressor> IDLE = new ArrayBlockingQueue<>(16);
@@ -24,14 +25,22 @@ final class BlockCodec {
     ///
     /// @throws CompressionException if the result does not decompress to the entries
     static ByteBuffer encode(long key, List<PackedRecord> records) throws CompressionException {
-        ByteBuffer content = PackedRecord.join(records);
-        if (records.size() == 1 || content.limit() > DeltaFrame.CONTENT_BYTES_MAX) {
-            return encodeWhole(key, content);
+        if (records.size() == 1) {
+            return encodeWhole(key, PackedRecord.join(records));
         }
+        ByteBuffer content = EntryChecksums.combine(records);
+        ByteBuffer stored =
+                content.limit() > DeltaFrame.CONTENT_BYTES_MAX
+                        ? zstdFrame(key, content)
+                        : deltaFrame(key, content);
+        return verified(stored, records.equals(entries(key, stored)));
+    }
+
+    private static ByteBuffer deltaFrame(long key, ByteBuffer content) {
         ByteBuffer frame =
                 ByteBuffer.allocate(DeltaEncoder.frameBytesMax(content.limit()) + Seal.BYTES);
         DeltaEncoder.encode(content, frame);
-        return seal(key, frame, content);
+        return Seal.close(frame, key);
     }
 
     /// {@return the stored form of bytes that are read as a whole}
@@ -39,6 +48,11 @@ final class BlockCodec {
     /// @param content a whole buffer on the heap
     /// @throws CompressionException if the result does not decompress to the content
     static ByteBuffer encodeWhole(long key, ByteBuffer content) throws CompressionException {
+        ByteBuffer stored = zstdFrame(key, content);
+        return verified(stored, content.equals(decode(key, stored)));
+    }
+
+    private static ByteBuffer zstdFrame(long key, ByteBuffer content) {
         ZstdCompressor zstd = new ZstdCompressor();
         int frameBytesMax = zstd.maxCompressedLength(content.limit());
         byte[] bytes = new byte[frameBytesMax + Seal.BYTES];
@@ -50,17 +64,22 @@ final class BlockCodec {
                         bytes,
                         0,
                         frameBytesMax);
-        return seal(key, ByteBuffer.wrap(bytes).position(length), content);
+        return Seal.close(ByteBuffer.wrap(bytes).position(length), key);
     }
 
-    private static ByteBuffer seal(long key, ByteBuffer frame, ByteBuffer content)
+    private static ByteBuffer verified(ByteBuffer stored, boolean isReadable)
             throws CompressionException {
-        ByteBuffer stored = Seal.close(frame, key);
         // All replicas would repeat a defect of the compressor, and the original is deleted.
-        if (!content.equals(decode(key, stored))) {
+        if (!isReadable) {
             throw new CompressionException();
         }
         return stored;
+    }
+
+    /// {@return the entries of a block; null if it is damaged}
+    static @Nullable List<PackedRecord> entries(long key, ByteBuffer stored) {
+        ByteBuffer content = decode(key, stored);
+        return content == null ? null : EntryChecksums.restore(content);
     }
 
     /// {@return the content of a block; null if it is damaged}

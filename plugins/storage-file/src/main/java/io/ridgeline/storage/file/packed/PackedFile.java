@@ -206,8 +206,7 @@ public final class PackedFile {
         if (block.length() <= 0) {
             return block.isLost() ? null : List.of();
         }
-        ByteBuffer content = BlockCodec.decode(block.key(), stored(block));
-        return content == null ? null : PackedRecord.split(content);
+        return BlockCodec.entries(block.key(), stored(block));
     }
 
     ByteBuffer stored(BlockAddress block) throws IOException {

@@ -33,11 +33,12 @@ public record PackedRecord(int offset, ByteBuffer bytes) {
         return content.flip();
     }
 
-    /// {@return the records in the rest of a result of [#join]} They share its bytes.
+    /// {@return the records in the rest of a result of [#join]} They share its bytes. A checksum
+    /// after them is left unread.
     public static List<PackedRecord> split(ByteBuffer content) {
         List<PackedRecord> records = new ArrayList<>();
         int offset = 0;
-        while (content.hasRemaining()) {
+        while (content.remaining() > Integer.BYTES) {
             offset += (int) Varints.get(content);
             int at = content.position();
             int length = Entry.HEADER_BYTES + content.getInt(at);

@@ -69,7 +69,8 @@ class BucketIndexTest {
                             9,
                             index.runs(),
                             _ -> true,
-                            SortedRunMerger.RowFilter.ALL)) {
+                            SortedRunMerger.RowFilter.ALL,
+                            true)) {
                 while (merger.step()) {
                     // Merges the next rows.
                 }
@@ -147,7 +148,7 @@ class BucketIndexTest {
 
     private void flush(BucketIndex index, int number) throws IOException {
         IndexFlush flush = Objects.requireNonNull(index.beginFlush());
-        flush.write(disk, FOLDER, number, sorter);
+        flush.write(disk, FOLDER, number, sorter, true);
         index.endFlush(flush, SortedRun.open(disk, FOLDER, number));
     }
 
@@ -167,7 +168,7 @@ class BucketIndexTest {
             log.truncateAfter(1);
 
             assertThat(flushed.idCount()).isEqualTo(2);
-            flush.write(disk, FOLDER, 1, sorter);
+            flush.write(disk, FOLDER, 1, sorter, true);
             index.endFlush(flush, SortedRun.open(disk, FOLDER, 1));
             assertThatAllAreFound(log, List.of(TestEntries.id(1)));
             assertThat(log.searches().findEvent("s", TestEntries.id(2)).count()).isZero();
@@ -187,7 +188,7 @@ class BucketIndexTest {
             log.setFlushLimit(3);
             IndexFlush flush = Objects.requireNonNull(index.beginFlush());
             assertThat(log.replace(entry(2), location(4))).isTrue();
-            flush.write(disk, FOLDER, 1, sorter);
+            flush.write(disk, FOLDER, 1, sorter, true);
             index.endFlush(flush, SortedRun.open(disk, FOLDER, 1));
 
             assertThat(log.firstIndexInMemory()).isEqualTo(2);

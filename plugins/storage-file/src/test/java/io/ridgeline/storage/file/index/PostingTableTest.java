@@ -36,7 +36,8 @@ class PostingTableTest {
     @BeforeEach
     void write() throws IOException {
         disk = new RealDisk(folder);
-        try (PostingTable.Writer out = new PostingTable.Writer(disk, NAME, PostingKind.IDS, ROWS)) {
+        try (PostingTable.Writer out =
+                new PostingTable.Writer(disk, NAME, PostingKind.IDS, ROWS, true)) {
             for (int i = 0; i < ROWS; i++) {
                 out.add(key(i), i, 0);
             }

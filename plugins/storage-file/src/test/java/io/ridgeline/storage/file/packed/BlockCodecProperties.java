@@ -2,7 +2,12 @@ package io.ridgeline.storage.file.packed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ridgeline.spi.PartitionId;
+import io.ridgeline.spi.storage.Entry;
+import io.ridgeline.spi.storage.EntryKind;
+import io.ridgeline.spi.storage.LogPosition;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -77,8 +82,7 @@ class BlockCodecProperties {
         List<PackedRecord> records = new ArrayList<>();
         for (int i = 0; i < 100; i++) {
             UUID id = new UUID(random.nextLong(), random.nextLong());
-            records.add(
-                    new PackedRecord(i, ByteBuffer.wrap(ascii("{\"orderId\":\"" + id + "\"}"))));
+            records.add(record(i, 1, ascii("{\"orderId\":\"" + id + "\"}")));
         }
 
         assertThat(BlockCodec.encode(KEY, records).limit()).isLessThan(100 * 21);
@@ -90,12 +94,40 @@ class BlockCodecProperties {
         for (int count : new int[] {1, 2, 100}) {
             List<PackedRecord> records = new ArrayList<>();
             for (int i = 0; i < count; i++) {
-                records.add(new PackedRecord(i, ByteBuffer.wrap(content(random, 1_000))));
+                records.add(record(i, i + 1, content(random, 1_000)));
             }
 
-            assertThat(BlockCodec.decode(KEY, BlockCodec.encode(KEY, records)))
-                    .isEqualTo(PackedRecord.join(records));
+            assertThat(BlockCodec.entries(KEY, BlockCodec.encode(KEY, records))).isEqualTo(records);
         }
+    }
+
+    @Test
+    void entriesThatWereDecompressedWronglyAreNotGivenValidChecksums() {
+        List<PackedRecord> records = List.of(record(0, 1, ascii("a")), record(40, 2, ascii("b")));
+        ByteBuffer content = EntryChecksums.combine(records);
+        content.put(content.limit() - Integer.BYTES - 1, (byte) 'c');
+
+        assertThat(EntryChecksums.restore(content)).isNull();
+    }
+
+    @Test
+    void anEntryWithAWrongChecksumIsNotPacked() {
+        PackedRecord damaged = record(40, 2, ascii("b"));
+        damaged.bytes().put(Entry.HEADER_BYTES, (byte) 'c');
+
+        assertThatThrownBy(() -> BlockCodec.encode(KEY, List.of(record(0, 1, ascii("a")), damaged)))
+                .isInstanceOf(CompressionException.class);
+    }
+
+    private static PackedRecord record(int offset, long index, byte[] payload) {
+        Entry entry =
+                Entry.of(
+                        new PartitionId(0),
+                        new LogPosition(index, 1),
+                        EntryKind.CONFIGURATION,
+                        ByteBuffer.wrap(payload));
+        return new PackedRecord(
+                offset, ByteBuffer.allocate(entry.lengthBytes()).put(entry.encoded()).flip());
     }
 
     private static byte[] frame(byte[] content) {
