@@ -149,7 +149,8 @@ public final class Group {
         return this;
     }
 
-    /// Sets the pause after the first failure. It doubles with each one, up to 30 seconds.
+    /// Sets the pause after the first failure. It doubles with each one, up to 30 seconds. With 1
+    /// ms, a group [by event][#byEvent] makes the first four retries at once.
     ///
     /// @param pause 1 ms to 30 s; by default 100 ms
     public Group backoff(Duration pause) {

@@ -16,9 +16,12 @@ public record GroupSettings(
 
     private static final int SHARED_RANGES = 128;
 
-    /// Divides the ranges by the golden ratio, so that any run of a stream's versions is spread
-    /// evenly over any run of ranges.
+    /// Odd, so that a stream's versions visit all ranges, and alternate between even and odd ones.
     private static final int VERSION_STRIDE = 79;
+
+    /// The retries that a group by event makes at once if it has the shortest backoff. A new event
+    /// could overtake them during any pause (G15).
+    private static final int IMMEDIATE_RETRIES = 4;
 
     /// The order of the constants is stored.
     public enum Mode {
@@ -84,6 +87,9 @@ public record GroupSettings(
 
     /// {@return the pause after a number of failures, from 1}
     public long backoffNanos(int failures) {
+        if (isByEvent() && backoffMillis == 1 && failures <= IMMEDIATE_RETRIES) {
+            return 0;
+        }
         long millis = (long) backoffMillis << Math.min(failures - 1, 20);
         return Math.min(millis, BACKOFF_MILLIS_MAX) * 1_000_000;
     }

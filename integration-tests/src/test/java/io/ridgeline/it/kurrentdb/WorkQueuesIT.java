@@ -49,6 +49,8 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Persistent subscriptions that are work queues, and the groups by event behind them. Each test
 /// has a stream of its own, with the subscription `work`.
@@ -258,6 +260,51 @@ class WorkQueuesIT {
         consumer.subscription.ack(consumer.events.get(0L));
         until(() -> assertThat(consumer.seen).endsWith("0/4", "1/0"));
         consumer.leave("retried");
+    }
+
+    @Test
+    void aRetryAlsoComesFirstIfAnotherPlaceBecomesFree() {
+        append("overtaken", 3);
+        kurrent.createToStream("overtaken", "work", options(NamedConsumerStrategy.PINNED)).join();
+        Consumer consumer = new Consumer("overtaken", 2, (_, _) -> {});
+        consumer.awaitSeen("0/0", "1/0");
+
+        consumer.subscription.nack(NackAction.Retry, "no mail server", consumer.events.get(0L));
+        consumer.subscription.ack(consumer.events.get(1L));
+        until(() -> assertThat(consumer.seen).containsExactly("0/0", "1/0", "0/1", "2/0"));
+        consumer.leave("overtaken");
+    }
+
+    /// The first versions of these streams are in an even and in an odd range.
+    @ParameterizedTest
+    @ValueSource(strings = {"turns-4", "turns-1"})
+    void twoConsumersTakeTurns(String stream) {
+        kurrent.createToStream(stream, "work", options(NamedConsumerStrategy.ROUND_ROBIN)).join();
+        Consumer first = new Consumer(stream, 10, PersistentSubscription::ack);
+        Consumer second = new Consumer(stream, 10, PersistentSubscription::ack);
+        // On a busy machine, the confirmation may come before the share.
+        until(() ->
+                assertThat(status(stream).members())
+                        .map(GroupStatus.Member::share)
+                        .containsExactly(0.5, 0.5));
+
+        await(stream, append(stream, 6));
+        assertThat(first.seen).containsExactly("0/0", "2/0", "4/0");
+        assertThat(second.seen).containsExactly("1/0", "3/0", "5/0");
+        List.of(first, second).forEach(each -> each.subscription.stop());
+    }
+
+    @Test
+    void aConsumerIsConfirmedEvenIfItGetsNoShare() {
+        kurrent.createToStream("paused", "work", options(NamedConsumerStrategy.ROUND_ROBIN)).join();
+        client.groups().pause("work--paused");
+
+        Consumer consumer = new Consumer("paused", 10, PersistentSubscription::ack);
+        until(() ->
+                assertThat(status("paused").members())
+                        .map(GroupStatus.Member::share)
+                        .containsExactly(0.0));
+        consumer.subscription.stop();
     }
 
     @Test

@@ -166,7 +166,7 @@ public final class ByEventScripts extends ScriptedGroup {
                 application.handled);
     }
 
-    /// An event fails at a member with one place, and is retried after a millisecond.
+    /// An event fails at a member with one place, in a group with the shortest backoff.
     public void retryAtOnce() {
         Application application = queue(Mode.BY_EVENT_PINNED, 1);
         application.fails = event -> event.version() == 0;
@@ -176,6 +176,21 @@ public final class ByEventScripts extends ScriptedGroup {
         groups.addMember(application, 1, 1, 1);
         await("the next event is handled", 5, () -> application.handled == 1);
         require(delivered.indexOf(1) == ATTEMPTS, "no event overtakes a quick retry", delivered);
+    }
+
+    /// Two members share one stream, whose events come in pairs.
+    public void takeTurns() {
+        Application application = queue(Mode.BY_EVENT);
+        application.nanos = _ -> 100 * MILLI;
+        for (int node = 1; node <= 2; node++) {
+            groups.addMember(application, node, 1, 1);
+            run(1);
+        }
+        for (int pairs = 1; pairs <= 64; pairs++) {
+            int events = 2 * pairs;
+            produce(2);
+            await("two members take turns", 0.18, () -> application.handled == events);
+        }
     }
 
     /// The leader changes right after it has confirmed that an event is parked.

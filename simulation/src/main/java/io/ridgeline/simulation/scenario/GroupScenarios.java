@@ -108,7 +108,11 @@ final class GroupScenarios {
                 byEvent(
                         "G15: an event is retried at once",
                         ByEventScripts::retryAtOnce,
-                        "QUEUE_KEEPS_PLACE"),
+                        "QUEUE_RETRIES_AT_ONCE"),
+                byEvent(
+                        "G15: two members share a stream",
+                        ByEventScripts::takeTurns,
+                        "QUEUE_TAKES_TURNS"),
                 byEvent(
                         "G15: the affinity changes",
                         ByEventScripts::changeAffinityWithOpenEvent,

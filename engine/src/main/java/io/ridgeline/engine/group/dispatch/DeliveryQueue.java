@@ -26,14 +26,10 @@ import org.jspecify.annotations.Nullable;
 final class DeliveryQueue {
     private static final int BATCH_BYTES = 1 << 20;
 
-    /// In a group by event, a failed event keeps its place among the batches in flight during a
-    /// pause up to this length, so that no further event is sent instead of it.
-    private static final long BRIEF_PAUSE_NANOS = 8_000_000;
-
     /// A batch that is not answered yet.
     record InFlight(long generation, long sentAtNanos, List<PendingEvent> events) {}
 
-    private record Delayed(PendingEvent event, long untilNanos, boolean keepsPlace) {}
+    private record Delayed(PendingEvent event, long untilNanos) {}
 
     /// The knowledge about events that the queue lacks.
     interface Owner {
@@ -66,9 +62,6 @@ final class DeliveryQueue {
                     one.untilNanos == other.untilNanos
                             ? Long.compare(one.event.ordinal, other.event.ordinal)
                             : Long.signum(one.untilNanos - other.untilNanos));
-
-    /// The number of [#delayed] events that keep their place.
-    private int keptPlaces;
 
     /// The highest id of a batch that was answered.
     private long lastAnswered;
@@ -123,10 +116,7 @@ final class DeliveryQueue {
         }
         // A few events are spread over all free threads of the member.
         List<PendingEvent> events =
-                take(
-                        Math.min(
-                                eventsMax,
-                                Math.ceilDiv(waiting.size(), batchesMax - inFlight.size())));
+                take(Math.min(eventsMax, Math.ceilDiv(waiting.size(), freePlaces())));
         isBlocked = events.isEmpty();
         if (!isBlocked) {
             inFlight.put(id, new InFlight(generation, nowNanos, events));
@@ -139,7 +129,7 @@ final class DeliveryQueue {
 
     /// {@return the number of further batches that the member takes}
     int freePlaces() {
-        return batchesMax - inFlight.size() - keptPlaces;
+        return batchesMax - inFlight.size();
     }
 
     /// {@return the events of a group by event that only wait for a free place}
@@ -163,9 +153,7 @@ final class DeliveryQueue {
     private void putBackDue(long nowNanos) {
         List<PendingEvent> due = new ArrayList<>();
         while (!delayed.isEmpty() && nowNanos - delayed.element().untilNanos >= 0) {
-            Delayed next = delayed.remove();
-            due.add(next.event);
-            keptPlaces -= next.keepsPlace ? 1 : 0;
+            due.add(delayed.remove().event);
             isBlocked = false;
         }
         putBack(due);
@@ -241,9 +229,7 @@ final class DeliveryQueue {
         long untilNanos = nowNanos + pauseNanos;
         if (isByEvent) {
             waiting.remove(event);
-            boolean keepsPlace = pauseNanos <= BRIEF_PAUSE_NANOS;
-            delayed.add(new Delayed(event, untilNanos, keepsPlace));
-            keptPlaces += keepsPlace ? 1 : 0;
+            delayed.add(new Delayed(event, untilNanos));
         } else {
             retries.put(event.stream, untilNanos);
         }
@@ -261,7 +247,6 @@ final class DeliveryQueue {
         waiting.removeIf(dropped);
         delayed.stream().map(Delayed::event).filter(dropped).forEach(this::forget);
         delayed.removeIf(each -> dropped.test(each.event));
-        keptPlaces = (int) delayed.stream().filter(Delayed::keepsPlace).count();
         isBlocked = false;
     }
 
@@ -272,7 +257,6 @@ final class DeliveryQueue {
         retries.clear();
         delayed.forEach(each -> waiting.add(each.event));
         delayed.clear();
-        keptPlaces = 0;
     }
 
     /// Visits all events that are not handled.

@@ -46,7 +46,7 @@ final class OverloadDetector {
         if (isOverloaded && nowNanos - overloadedSinceNanos >= OVERLOAD_NANOS) {
             return new Report.Load(false, surplus());
         }
-        int places = Math.max(0, queue.freePlaces());
+        int places = queue.freePlaces();
         boolean hasSparePlace = queue.sendable().limit(places).count() < places;
         return new Report.Load(hasSparePlace && !isFailing && !hasUnread.getAsBoolean(), List.of());
     }

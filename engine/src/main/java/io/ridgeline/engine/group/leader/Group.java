@@ -29,6 +29,9 @@ public final class Group {
         /// {@return a time in microseconds that never falls, even when the leader changes}
         long micros();
 
+        /// {@return the value of [GroupLeader.Host#firstRange]}
+        int firstRange(GroupSettings settings);
+
         /// The members or their assignments have changed, which must be stored at once.
         void onRevised(Group group);
 
@@ -450,7 +453,11 @@ public final class Group {
         boolean runs = pauseReason.isEmpty() && !isStopped();
         int workingMax = settings.mode() == GroupSettings.Mode.BY_EVENT_SINGLE ? 1 : members.size();
         assignor.assign(
-                ranges, members.keySet().stream().limit(runs ? workingMax : 0).toList(), revision);
+                settings.balancesLoad()
+                        ? RangeAssignor.inTurns(ranges, context.firstRange(settings))
+                        : ranges,
+                members.keySet().stream().limit(runs ? workingMax : 0).toList(),
+                revision);
         context.onRevised(this);
     }
 

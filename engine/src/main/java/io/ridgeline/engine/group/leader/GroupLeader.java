@@ -57,6 +57,12 @@ public final class GroupLeader {
         default long parkedBytesMax() {
             return PARKED_BYTES_MAX;
         }
+
+        /// {@return the range of version 0 if a group has only one stream, otherwise 0} In a work
+        /// queue, the oldest member gets it.
+        default int firstRange(GroupSettings settings) {
+            return 0;
+        }
     }
 
     /// A request to the stream of the groups. It succeeds only if the stream has `version` events.
@@ -316,6 +322,11 @@ public final class GroupLeader {
     }
 
     private final class Changes implements Group.Context {
+        @Override
+        public int firstRange(GroupSettings settings) {
+            return host.firstRange(settings);
+        }
+
         @Override
         public long micros() {
             return host.micros();

@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /// Divides the ranges of a group evenly among its members, and moves as few as possible (G5). In a
 /// work queue, an overloaded member can then shift ranges to others (G17).
@@ -14,6 +15,20 @@ final class RangeAssignor {
 
     /// Whether the quotas hold until the members change.
     private boolean isShifted;
+
+    /// {@return the ranges in an order that lets members take turns on a stream (G15)}
+    ///
+    /// Members get runs of this order, which is that of the bit-reversed indexes. So the first half
+    /// has every second range, and the first quarter every fourth one.
+    ///
+    /// @param ranges their number is a power of 2
+    /// @param first the index of the range to begin with
+    static List<HashRange> inTurns(List<HashRange> ranges, int first) {
+        int unusedBits = Integer.numberOfLeadingZeros(ranges.size() - 1);
+        return IntStream.range(0, ranges.size())
+                .mapToObj(place -> ranges.get(first ^ (Integer.reverse(place) >>> unusedBits)))
+                .toList();
+    }
 
     /// Revokes the ranges that members have too many, and assigns the free ones.
     ///

@@ -53,6 +53,9 @@ public final class SubscriptionConsumer {
 
     private long countedTimeoutAtNanos;
 
+    /// Whether the member has joined, and the consumer has not been told yet.
+    private boolean owesConfirmation;
+
     private boolean hasLeft;
     private boolean hasAskedToStop;
 
@@ -158,6 +161,7 @@ public final class SubscriptionConsumer {
 
     private void sendHeartbeatIfDue() {
         if (System.nanoTime() - heartbeatAtNanos >= 0) {
+            confirm();
             send(ConsumeRequest.newBuilder());
         }
     }
@@ -218,18 +222,28 @@ public final class SubscriptionConsumer {
         ids.forEach(id -> events.settle(Ids.encode(EventIds.parse(id)), verdict, reason));
     }
 
-    private void onResponse(ConsumeResponse response) {
-        if (response.hasJoined()) {
+    /// A consumer that takes turns with others is confirmed once it has its share, so that it takes
+    /// part in all later events. If the share is late, the next heartbeat confirms it.
+    private void confirm() {
+        if (owesConfirmation) {
+            owesConfirmation = false;
+            String id = settings.name().stream() + "::" + settings.name().group();
             call.send(
                     ReadResp.newBuilder()
                             .setSubscriptionConfirmation(
                                     ReadResp.SubscriptionConfirmation.newBuilder()
-                                            .setSubscriptionId(
-                                                    settings.name().stream()
-                                                            + "::"
-                                                            + settings.name().group()))
+                                            .setSubscriptionId(id))
                             .build());
-        } else if (response.hasBatch()) {
+        }
+    }
+
+    private void onResponse(ConsumeResponse response) {
+        owesConfirmation |= response.hasJoined();
+        boolean takesTurns = isWorkQueue && settings.isRoundRobin();
+        if (!takesTurns || response.getAssigned().getShare() > 0 || response.hasBatch()) {
+            confirm();
+        }
+        if (response.hasBatch()) {
             messages.prepare(response.getBatch().getEventsList(), this::sendHeartbeatIfDue);
             // No heartbeat is sent meanwhile, so the group replaces a consumer that does not read.
             call.awaitReady();

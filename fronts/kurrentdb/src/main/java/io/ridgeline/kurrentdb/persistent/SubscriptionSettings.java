@@ -153,6 +153,10 @@ record SubscriptionSettings(SubscriptionInfo info) {
                 : GroupMode.GROUP_MODE_EXCLUSIVE;
     }
 
+    boolean isRoundRobin() {
+        return info.getNamedConsumerStrategy().equals(ROUND_ROBIN);
+    }
+
     private GroupAffinity affinity() {
         return switch (info.getNamedConsumerStrategy()) {
             case PINNED -> GroupAffinity.GROUP_AFFINITY_STREAM;

@@ -2,18 +2,22 @@ package io.ridgeline.runtime.group.leader;
 
 import io.ridgeline.api.v1.AwaitGroupRequest;
 import io.ridgeline.api.v1.ErrorCode;
+import io.ridgeline.api.v1.GroupDefinition;
 import io.ridgeline.api.v1.GroupStatus;
 import io.ridgeline.engine.group.Directive;
+import io.ridgeline.engine.group.GroupSettings;
 import io.ridgeline.engine.group.Report;
 import io.ridgeline.engine.group.leader.Group;
 import io.ridgeline.engine.group.leader.GroupLeader;
 import io.ridgeline.runtime.context.NodeContext;
+import io.ridgeline.runtime.group.feed.GroupSelection;
 import io.ridgeline.runtime.memory.MemoryShare;
 import io.ridgeline.runtime.memory.MemoryUse;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.event.Ordinals;
+import io.ridgeline.spi.event.StreamKey;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -172,6 +176,14 @@ final class LeaderTerm implements GroupLeader.Host {
         lags.close();
         definitions.close();
         countParked(0);
+    }
+
+    @Override
+    public int firstRange(GroupSettings settings) {
+        GroupDefinition events = GroupSelection.definitionOf(settings);
+        return events.getStream().isEmpty()
+                ? 0
+                : settings.rangeOf(new StreamKey(events.getPartitionKey(), events.getStream()), 0);
     }
 
     @Override
