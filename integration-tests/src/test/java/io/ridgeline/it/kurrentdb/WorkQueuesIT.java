@@ -275,6 +275,30 @@ class WorkQueuesIT {
         consumer.leave("overtaken");
     }
 
+    /// A retry that came too early would also be acknowledged early, and let the last event
+    /// overtake the later retries.
+    @Test
+    void answersThatArriveTogetherBringTheSameEventsAsSingleOnes() {
+        append("waves", 41);
+        kurrent.createToStream("waves", "work", options(NamedConsumerStrategy.PINNED)).join();
+        Set<Long> failed = ConcurrentHashMap.newKeySet();
+        Consumer consumer =
+                new Consumer(
+                        "waves",
+                        10,
+                        (source, event) -> {
+                            if (failed.add(event.getEvent().getRevision())) {
+                                source.nack(NackAction.Retry, "no mail server", event);
+                            } else {
+                                source.ack(event);
+                            }
+                        });
+
+        until(() -> assertThat(consumer.seen).hasSize(82));
+        assertThat(consumer.seen).endsWith("39/1", "40/0", "40/1");
+        consumer.leave("waves");
+    }
+
     /// The first versions of these streams are in an even and in an odd range.
     @ParameterizedTest
     @ValueSource(strings = {"turns-4", "turns-1"})

@@ -99,6 +99,7 @@ public final class Dispatcher {
     private final Report.Session session;
     private final MemberRanges ranges;
     private final boolean storesPosition;
+    private final boolean isByEvent;
     private int batchEvents;
     private @Nullable Share share;
     private long term;
@@ -132,6 +133,7 @@ public final class Dispatcher {
         ranges = new MemberRanges(host, settings, options);
         batchEvents = options.batchEvents();
         storesPosition = options.storesPosition();
+        isByEvent = settings.isByEvent();
         leaseEndNanos = nowNanos;
         heardAtNanos = nowNanos;
     }
@@ -170,6 +172,10 @@ public final class Dispatcher {
             ranges.onAnswer(batch, sent.events(), handled, error, parks, nowNanos);
             // Parking a stream can end a catch-up that the ranges have waited for.
             mayHaveEvents |= error != null;
+            if (isByEvent && !isLeaving) {
+                // The order of deliveries must not depend on how many answers a step takes (G15).
+                sendBatches(nowNanos);
+            }
         }
     }
 

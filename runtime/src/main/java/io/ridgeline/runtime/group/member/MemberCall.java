@@ -310,10 +310,11 @@ public final class MemberCall {
         return hasMore;
     }
 
+    /// Leaves later inputs to the next step, since an answer may cause the next one at once.
     private void takeInputs() {
-        for (Runnable input; (input = inputs.poll()) != null; ) {
+        for (int left = inputs.size(); left > 0; left--) {
             try {
-                input.run();
+                inputs.remove().run();
             } catch (RefusedException e) {
                 close(e.refusal());
             }
