@@ -196,6 +196,7 @@ final class AgedTable {
 
     private void measureCold(long bytesPerEvent) throws IOException {
         Load cold;
+        Load next;
         double startSeconds;
         PageCache.drop(store.data());
         long began = System.nanoTime();
@@ -204,6 +205,7 @@ final class AgedTable {
             startSeconds = (System.nanoTime() - began) / 1e9;
             Load.measure(client, random, WARM_UP_STREAMS, WARM_LOADS);
             cold = Load.measure(client, random, store.streams(), LOADS);
+            next = Load.measure(client, random, store.streams(), LOADS);
         }
         double replayed;
         PageCache.drop(store.data());
@@ -224,12 +226,20 @@ final class AgedTable {
                     postgres.fillAged(
                             streams, STREAM_EVENTS, AgedStore.json(new Random(), streams - 1));
             Load theirs = postgres.loadCold(streams, LOADS);
+            Load theirNext = postgres.load(streams, LOADS);
             row("| %d million events, packed and not cached | Ridgeline | PostgreSQL |", millions);
             row("| --- | --- | --- |");
             row(
                     "| read from disk to load a stream of %d events | %.2f MB | %.2f MB |",
                     STREAM_EVENTS, cold.bytes / 1e6, theirs.bytes / 1e6);
             row("| its time | %.1f ms | %.1f ms |", cold.micros / 1e3, theirs.micros / 1e3);
+            row(
+                    "| the same for the next %,d loads | %.2f MB, %.1f ms | %.2f MB, %.1f ms |",
+                    LOADS,
+                    next.bytes / 1e6,
+                    next.micros / 1e3,
+                    theirNext.bytes / 1e6,
+                    theirNext.micros / 1e3);
             row(
                     "| bytes on disk for an event | %d | %d |",
                     bytesPerEvent, theirBytes / streams / STREAM_EVENTS);

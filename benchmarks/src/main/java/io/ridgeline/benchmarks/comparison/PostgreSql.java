@@ -183,6 +183,11 @@ final class PostgreSql implements Contender {
         asPostgres("pg_ctl", "-D", data.toString(), "-w", "-s", "-m", "fast", "stop");
         PageCache.drop(data);
         startServer(data, port);
+        return load(streams, loads);
+    }
+
+    /// Loads random streams, with whatever is cached by now.
+    AgedTable.Load load(int streams, int loads) throws IOException {
         Path script =
                 Files.writeString(
                         folder.resolve("load.sql"),
