@@ -178,6 +178,22 @@ public final class ByEventScripts extends ScriptedGroup {
         require(delivered.indexOf(1) == ATTEMPTS, "no event overtakes a quick retry", delivered);
     }
 
+    /// A member acknowledges one event and fails the next one at the same moment.
+    public void answerTogether() {
+        Application application = queue(Mode.BY_EVENT_PINNED, 1);
+        application.fails = event -> event.version() == 1;
+        application.nanos = _ -> 10 * MILLI;
+        List<Integer> delivered = new ArrayList<>();
+        application.onDelivered = (event, _) -> delivered.add(event.version());
+        produce(3);
+        groups.addMember(application, 1, 2, 1);
+        await("the other events are handled", 5, () -> application.handled == 2);
+        require(
+                delivered.subList(0, 4).equals(List.of(0, 1, 2, 1)),
+                "each answer brings its own event",
+                delivered);
+    }
+
     /// Two members share one stream, whose events come in pairs.
     public void takeTurns() {
         Application application = queue(Mode.BY_EVENT);

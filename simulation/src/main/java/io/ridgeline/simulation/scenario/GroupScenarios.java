@@ -110,6 +110,10 @@ final class GroupScenarios {
                         ByEventScripts::retryAtOnce,
                         "QUEUE_RETRIES_AT_ONCE"),
                 byEvent(
+                        "G15: two answers arrive together",
+                        ByEventScripts::answerTogether,
+                        "QUEUE_SENDS_WITH_EACH_ANSWER"),
+                byEvent(
                         "G15: two members share a stream",
                         ByEventScripts::takeTurns,
                         "QUEUE_TAKES_TURNS"),

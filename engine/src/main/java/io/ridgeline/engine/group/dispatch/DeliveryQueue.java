@@ -162,6 +162,19 @@ final class DeliveryQueue {
     private List<PendingEvent> take(int eventsMax) {
         List<PendingEvent> taken = new ArrayList<>(eventsMax);
         List<PendingEvent> passed = new ArrayList<>();
+        try {
+            take(eventsMax, taken, passed);
+        } catch (RuntimeException e) {
+            // The check for an erasure has failed, and no checkpoint may pass these events (G2).
+            putBack(taken);
+            throw e;
+        } finally {
+            putBack(passed);
+        }
+        return taken;
+    }
+
+    private void take(int eventsMax, List<PendingEvent> taken, List<PendingEvent> passed) {
         int limit = eventsMax;
         for (int size = 0; taken.size() < limit && size < BATCH_BYTES && !waiting.isEmpty(); ) {
             PendingEvent event = waiting.element();
@@ -173,14 +186,16 @@ final class DeliveryQueue {
             waiting.remove();
             if (waits) {
                 passed.add(event);
-            } else if (!owner.passesIfErased(event)) {
-                taken.add(event);
+                continue;
+            }
+            taken.add(event);
+            if (owner.passesIfErased(event)) {
+                taken.removeLast();
+            } else {
                 size += event.payload.length;
                 limit = Math.min(limit, event.range.attempts.batchEventsMax(event.ordinal));
             }
         }
-        putBack(passed);
-        return taken;
     }
 
     private boolean fits(PendingEvent event, List<PendingEvent> batch) {

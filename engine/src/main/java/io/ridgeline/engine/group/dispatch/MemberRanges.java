@@ -285,12 +285,12 @@ final class MemberRanges implements DeliveryQueue.Owner {
         long erasures = host.erasures();
         boolean mayBeErased =
                 event.erasures != erasures || event.range.attempts.failuresOf(event.ordinal) > 0;
-        event.erasures = erasures;
         if (mayBeErased && host.isErased(event.stream, event.version, event.ordinal)) {
             pass(event);
             changes++;
             return true;
         }
+        event.erasures = erasures;
         return false;
     }
 

@@ -222,8 +222,6 @@ public final class SubscriptionConsumer {
         ids.forEach(id -> events.settle(Ids.encode(EventIds.parse(id)), verdict, reason));
     }
 
-    /// A consumer that takes turns with others is confirmed once it has its share, so that it takes
-    /// part in all later events. If the share is late, the next heartbeat confirms it.
     private void confirm() {
         if (owesConfirmation) {
             owesConfirmation = false;
@@ -239,6 +237,8 @@ public final class SubscriptionConsumer {
 
     private void onResponse(ConsumeResponse response) {
         owesConfirmation |= response.hasJoined();
+        // Such a consumer is confirmed once it has its share, so that it takes part in all later
+        // events. If the share is late, the next heartbeat confirms it.
         boolean takesTurns = isWorkQueue && settings.isRoundRobin();
         if (!takesTurns || response.getAssigned().getShare() > 0 || response.hasBatch()) {
             confirm();

@@ -3,6 +3,7 @@ package io.ridgeline.storage.file.packed;
 import io.airlift.compress.MalformedInputException;
 import io.airlift.compress.zstd.ZstdCompressor;
 import io.airlift.compress.zstd.ZstdDecompressor;
+import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -79,7 +80,12 @@ final class BlockCodec {
     /// {@return the entries of a block; null if it is damaged}
     static @Nullable List<PackedRecord> entries(long key, ByteBuffer stored) {
         ByteBuffer content = decode(key, stored);
-        return content == null ? null : EntryChecksums.restore(content);
+        try {
+            return content == null ? null : EntryChecksums.restore(content);
+        } catch (IndexOutOfBoundsException | BufferUnderflowException _) {
+            // The length of an entry was decompressed wrongly.
+            return null;
+        }
     }
 
     /// {@return the content of a block; null if it is damaged}

@@ -102,12 +102,23 @@ class BlockCodecProperties {
     }
 
     @Test
-    void entriesThatWereDecompressedWronglyAreNotGivenValidChecksums() {
+    void aWrongByteInTheDecompressedContentNeverYieldsOtherEntries() throws IOException {
         List<PackedRecord> records = List.of(record(0, 1, ascii("a")), record(40, 2, ascii("b")));
-        ByteBuffer content = EntryChecksums.combine(records);
-        content.put(content.limit() - Integer.BYTES - 1, (byte) 'c');
+        for (int at = 0; at < EntryChecksums.combine(records).limit(); at++) {
+            for (int bit = 0; bit < Byte.SIZE; bit++) {
+                ByteBuffer content = EntryChecksums.combine(records);
+                content.put(at, (byte) (content.get(at) ^ (1 << bit)));
 
-        assertThat(EntryChecksums.restore(content)).isNull();
+                List<PackedRecord> read =
+                        BlockCodec.entries(KEY, BlockCodec.encodeWhole(KEY, content));
+                if (read != null && !read.equals(records)) {
+                    // They seem to have no shared checksum, and so lack their own ones.
+                    assertThat(read)
+                            .as("byte %d", at)
+                            .allMatch(each -> each.bytes().getInt(4) == 0);
+                }
+            }
+        }
     }
 
     @Test
