@@ -34,6 +34,9 @@ public final class SubscriptionConsumer {
     /// events.
     private static final int BUFFER_EVENTS_MAX = 500;
 
+    /// The client for Python holds an acknowledgement back for up to 200 ms.
+    private static final int WORK_TIMEOUT_MILLIS_MIN = 300;
+
     private final FrontCall call;
     private final ReadReq.Options options;
     private final SubscriptionSettings settings;
@@ -145,7 +148,9 @@ public final class SubscriptionConsumer {
     }
 
     private long timeoutNanos() {
-        return TimeUnit.MILLISECONDS.toNanos(settings.info().getMessageTimeoutMilliseconds());
+        int millis = settings.info().getMessageTimeoutMilliseconds();
+        return TimeUnit.MILLISECONDS.toNanos(
+                isWorkQueue && millis > 0 ? Math.max(millis, WORK_TIMEOUT_MILLIS_MIN) : millis);
     }
 
     private long nanosUntilTimeout(long nowNanos) {
