@@ -84,7 +84,9 @@ class PostingTableProperties {
         write(kind, rows, isDense);
         try (BlockReader blocks = new BlockReader(new RealDisk(folder), NAME)) {
             ByteBuffer block = blocks.block(0).bytes();
-            return HexFormat.of().formatHex(block.array(), block.position(), block.limit());
+            byte[] content = new byte[block.remaining()];
+            block.get(content);
+            return HexFormat.of().formatHex(content);
         }
     }
 }
