@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.InstanceOfAssertFactories.type;
 import static org.awaitility.Awaitility.await;
 
 import io.ridgeline.api.v1.AppendRequest;
 import io.ridgeline.client.fake.FakeServer;
 import io.ridgeline.client.fake.InMemoryEventStore;
 import io.ridgeline.client.internal.Feed;
+import io.ridgeline.client.internal.Nodes;
 import io.ridgeline.client.internal.OrdinalLayout;
 import java.time.Duration;
 import java.time.Instant;
@@ -322,21 +324,14 @@ class ClusterOrderTest {
         @ParameterizedTest
         @ValueSource(booleans = {false, true})
         void learnsOfOtherNodesAlthoughItsOwnServesEverything(boolean ordered) {
-            // The writer's answer is counted only after it was sent, and so perhaps not yet.
-            int asked = first.routingRequests();
-            int local =
-                    ALL.stream()
-                            .filter(it -> results.get(it).partition() < 2)
-                            .findFirst()
-                            .orElseThrow();
             try (RidgelineClient reader = RidgelineClient.connect(first.address())) {
                 SubscriptionBuilder builder = reader.subscribe(Source.all());
                 try (Subscription subscription =
                         (ordered ? builder.ordered() : builder).start(seen)) {
-                    await().until(() -> seen.data.size() == 10 && first.routingAnswers() > asked);
-                    // Leaves time for the answer with the routing, without teaching the client any
-                    // address.
-                    assertThat(reader.read(Source.stream("none", "s" + local)).first()).isEmpty();
+                    // No server can tell when its answer has reached this client.
+                    Nodes known =
+                            assertThat(reader).extracting("nodes", type(Nodes.class)).actual();
+                    await().until(() -> seen.data.size() == 10 && known.all().size() == 2);
                     first.stop();
                     append(10);
                     await().untilAsserted(() -> {

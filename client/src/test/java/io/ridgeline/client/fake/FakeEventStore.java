@@ -394,7 +394,6 @@ final class FakeEventStore extends EventStoreGrpc.EventStoreImplBase {
         GetRoutingResponse frozen = server.frozenRouting;
         answers.onNext(frozen == null ? routing(server) : frozen);
         answers.onCompleted();
-        server.routingAnswers.incrementAndGet();
     }
 
     static GetRoutingResponse routing(FakeServer server) {

@@ -64,7 +64,6 @@ public final class FakeServer implements AutoCloseable {
     final List<SubscribeRequest> subscribes = new CopyOnWriteArrayList<>();
     final AtomicInteger notReplicaErrors = new AtomicInteger();
     final AtomicInteger routingRequests = new AtomicInteger();
-    final AtomicInteger routingAnswers = new AtomicInteger();
     final List<Position> requiredPositions = new CopyOnWriteArrayList<>();
     volatile @Nullable GetRoutingResponse frozenRouting;
     private volatile String clusterId = "";
@@ -315,11 +314,6 @@ public final class FakeServer implements AutoCloseable {
     /// {@return the number of `GetRouting` calls}
     public int routingRequests() {
         return routingRequests.get();
-    }
-
-    /// {@return the number of `GetRouting` calls whose answer was sent}
-    public int routingAnswers() {
-        return routingAnswers.get();
     }
 
     /// Delays all answers until [#release].
