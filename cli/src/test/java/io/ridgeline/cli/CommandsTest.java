@@ -77,6 +77,16 @@ class CommandsTest {
         }
 
         @Test
+        void saysThatAnEventExistsOnlyIfItsIdWasGiven() {
+            server.loseAnswers(1);
+            assertThat(run("append", "a", "--type", "T").out()).startsWith("appended: a @0");
+
+            String[] append = {"append", "a", "--type", "T", "--id", ID};
+            assertThat(run(append).out()).startsWith("appended: a @1");
+            assertThat(run(append).out()).startsWith("already exists: a @1");
+        }
+
+        @Test
         void takesDataFromAnArgumentAFileOrStandardInput() throws IOException {
             Path file = Files.writeString(folder.resolve("data.json"), "{\"from\":\n\"file\"}");
             good("append", "a", "--type", "T", "--data", "{\"from\":\"argument\"}");

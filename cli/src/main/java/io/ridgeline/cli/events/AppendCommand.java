@@ -275,8 +275,10 @@ public final class AppendCommand extends ClientCommand {
         }
         Style style = terminal.outStyle();
         StreamVersions versions = result.streams().get(0);
+        // With a new id, a duplicate is this command's own earlier attempt.
+        boolean existed = result.isDuplicate() && id != null;
         terminal.line(
-                style.good(result.isDuplicate() ? "already exists: " : "appended: ")
+                style.good(existed ? "already exists: " : "appended: ")
                         + style.name(versions.stream())
                         + " @"
                         + versions.firstVersion()
