@@ -18,11 +18,7 @@ import io.ridgeline.server.dev.DevCommand;
 import io.ridgeline.server.setup.ClusterCommand;
 import io.ridgeline.spi.config.ConfigurationException;
 import io.ridgeline.spi.storage.VerificationReport;
-import java.io.IOException;
 import java.net.BindException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.util.List;
 import picocli.CommandLine.ParameterException;
 
@@ -120,7 +116,7 @@ public final class Main {
 
     private static int start(Arguments line, NodeConfiguration configuration) throws BindException {
         RidgelineConfig values = configuration.values();
-        int port = choosePort(values.host(), values.port(), "--port");
+        int port = ListenPorts.reserve(values.host(), values.port(), "--port");
         if (values.managementPort() == port) {
             throw new ConfigurationException(
                     "ridgeline.management-port",
@@ -128,7 +124,7 @@ public final class Main {
                     "another port than ridgeline.port");
         }
         // Quarkus would notice it only after the data folder is founded.
-        choosePort(values.host(), values.managementPort(), "--management-port");
+        ListenPorts.check(values.host(), values.managementPort(), "--management-port");
         // Otherwise Quarkus would read the variables itself, and take the address of a Kubernetes
         // service for a port.
         System.setProperty("ridgeline.port", Integer.toString(port));
@@ -161,28 +157,6 @@ public final class Main {
         int ofPort = Math.clamp(processors / 2, Math.min(processors, 2), PORT_LOOPS_MAX);
         System.setProperty("io.ridgeline.grpc-loops", Integer.toString(ofPort));
         System.setProperty("io.ridgeline.all-loops", Integer.toString(2 * ofPort + OTHER_LOOPS));
-    }
-
-    /// Finds a free port if none is configured, and checks that the port can be used. The gRPC
-    /// server does neither report its free port, nor fail if the port is in use.
-    private static int choosePort(String host, int port, String option) throws BindException {
-        // Binds without listening, or a client that waits for the node would take this socket for
-        // it.
-        try (Socket socket = new Socket()) {
-            socket.setReuseAddress(true);
-            socket.bind(new InetSocketAddress(InetAddress.getByName(host), port));
-            return socket.getLocalPort();
-        } catch (IOException e) {
-            throw new BindException(
-                    "cannot listen on "
-                            + host
-                            + ":"
-                            + port
-                            + ": "
-                            + e.getMessage()
-                            + "; check --host and "
-                            + option);
-        }
     }
 
     private static int fail(Throwable thrown, boolean json) {

@@ -1,0 +1,57 @@
+package io.ridgeline.server;
+
+import java.io.IOException;
+import java.net.BindException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Checks and chooses the ports of a node before it starts. The gRPC server neither reports a port
+/// that it has chosen, nor fails if its port is in use. Not thread-safe.
+final class ListenPorts {
+    /// Only Linux lets a server listen on a port to which another socket is bound.
+    private static final boolean CAN_RESERVE = "Linux".equals(System.getProperty("os.name"));
+
+    /// Keeps the sockets from being collected and closed.
+    private static final List<Socket> RESERVATIONS = new ArrayList<>();
+
+    private ListenPorts() {}
+
+    /// Checks that a port can be used.
+    ///
+    /// @param option the option that sets the port, for the error message
+    static void check(String host, int port, String option) throws BindException {
+        bind(host, port, option, false);
+    }
+
+    /// {@return a port that can be used} On Linux, a chosen port stays bound, so that the system
+    /// gives it to no other process during the start.
+    ///
+    /// @param port 0 to choose one
+    static int reserve(String host, int port, String option) throws BindException {
+        return bind(host, port, option, port == 0 && CAN_RESERVE);
+    }
+
+    /// Does not listen, or a client that waits for the node would take this socket for it.
+    private static int bind(String host, int port, String option, boolean staysBound)
+            throws BindException {
+        try {
+            Socket socket = new Socket();
+            socket.setReuseAddress(true);
+            socket.bind(new InetSocketAddress(InetAddress.getByName(host), port));
+            int bound = socket.getLocalPort();
+            if (staysBound) {
+                RESERVATIONS.add(socket);
+            } else {
+                socket.close();
+            }
+            return bound;
+        } catch (IOException e) {
+            throw new BindException(
+                    "cannot listen on %s:%s: %s; check --host and %s"
+                            .formatted(host, port, e.getMessage(), option));
+        }
+    }
+}
