@@ -186,7 +186,7 @@ final class PostgreSql implements Contender {
         return load(streams, loads);
     }
 
-    /// Loads random streams, with whatever is cached by now.
+    /// Loads random streams without emptying the caches first.
     AgedTable.Load load(int streams, int loads) throws IOException {
         Path script =
                 Files.writeString(

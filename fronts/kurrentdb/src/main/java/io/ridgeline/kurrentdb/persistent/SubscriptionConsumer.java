@@ -242,8 +242,8 @@ public final class SubscriptionConsumer {
 
     private void onResponse(ConsumeResponse response) {
         owesConfirmation |= response.hasJoined();
-        // Such a consumer is confirmed once it has its share, so that it takes part in all later
-        // events. If the share is late, the next heartbeat confirms it.
+        // A consumer that takes turns is confirmed once it has its share, so that it gets its turn
+        // from the next event on. If the share is late, the next heartbeat confirms it.
         boolean takesTurns = isWorkQueue && settings.isRoundRobin();
         if (!takesTurns || response.getAssigned().getShare() > 0 || response.hasBatch()) {
             confirm();
