@@ -3,6 +3,8 @@ package io.ridgeline.storage.file;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.codec.MalformedDataException;
 import io.ridgeline.spi.storage.Entry;
+import io.ridgeline.storage.file.disk.Mapping;
+import io.ridgeline.storage.file.disk.PageCacheMisses;
 import io.ridgeline.storage.file.index.EntryLocations;
 import io.ridgeline.storage.file.index.EntryRef;
 import io.ridgeline.storage.file.manifest.EntryLocation;
@@ -14,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Reads entries at known locations, and verifies them. Any thread may call it.
@@ -71,6 +74,7 @@ final class EntryReader {
     /// @return the entries before the first one that is damaged; all if none is
     List<Entry> read(PartitionId partition, int logId, EntryLocations locations) {
         List<Entry> found = new ArrayList<>(locations.count());
+        boolean isPrefetched = prefetch(logId, locations);
         readMapped(partition, locations, found);
         int next = found.size();
         while (next < locations.count()) {
@@ -81,7 +85,7 @@ final class EntryReader {
                 continue;
             }
             int end = groupEnd(locations, next);
-            int read = readGroup(partition, logId, locations, next, end, found);
+            int read = readGroup(partition, logId, locations, next, end, isPrefetched, found);
             if (read < end - next) {
                 @Nullable Entry repaired =
                         readRepaired(partition, logId, locations.index(next + read));
@@ -94,6 +98,43 @@ final class EntryReader {
             next += read;
         }
         return found;
+    }
+
+    /// Requests scattered entries from the disk together, while lookups wait for it.
+    ///
+    /// @return whether it has done so
+    private boolean prefetch(int logId, EntryLocations locations) {
+        if (locations.count() <= 1 || !segments.isCold() || SegmentFileCache.isScan(locations)) {
+            return false;
+        }
+        int[] onDisk =
+                IntStream.range(0, locations.count())
+                        .filter(i ->
+                                locations.entry(i) == null
+                                        && locations.location(i) != Location.MISSING)
+                        .toArray();
+        // Natively, requests occupy threads, so one entry shows whether the others are worth that.
+        if (onDisk.length <= 1 || (Mapping.NATIVE && !waitsForDisk(logId, locations, onDisk[0]))) {
+            return false;
+        }
+        try {
+            for (int i : onDisk) {
+                segments.prefetchDirectory(logId, locations.location(i));
+            }
+            for (int i : onDisk) {
+                segments.prefetchEntry(logId, locations.location(i), locations.length(i));
+            }
+            return true;
+        } catch (IOException _) {
+            // Reading the entries finds the damaged one.
+            return false;
+        }
+    }
+
+    private boolean waitsForDisk(int logId, EntryLocations locations, int i) {
+        long misses = PageCacheMisses.count();
+        readAt(null, logId, locations.index(i), locations.location(i), locations.length(i));
+        return PageCacheMisses.count() != misses;
     }
 
     /// Reads the first entries, as far as they are intact and in mapped segments. They are copied
@@ -142,6 +183,7 @@ final class EntryReader {
             EntryLocations locations,
             int start,
             int end,
+            boolean isPrefetched,
             List<Entry> found) {
         long low = Long.MAX_VALUE;
         long high = 0;
@@ -158,11 +200,17 @@ final class EntryReader {
         } catch (IOException e) {
             // The first entry may still be readable by itself.
             return end - start > 1
-                    ? readGroup(partition, logId, locations, start, start + 1, found)
+                    ? readGroup(partition, logId, locations, start, start + 1, isPrefetched, found)
                     : 0;
         }
         if (bytes == null) {
-            return readPacked(partition, logId, locations, start, found);
+            return readPacked(
+                    partition,
+                    logId,
+                    locations,
+                    start,
+                    isPrefetched || SegmentFileCache.isScan(locations),
+                    found);
         }
         for (int i = start; i < end; i++) {
             int offset = (int) (locations.location(i) - low);
@@ -184,9 +232,9 @@ final class EntryReader {
             int logId,
             EntryLocations locations,
             int start,
+            boolean isDirect,
             List<Entry> found) {
         long segment = Location.segment(locations.location(start));
-        boolean isScan = SegmentFileCache.isScan(locations);
         // The cache keeps one block for each file, which other readers replace at any time.
         List<PackedRecord> block = List.of();
         int next = start;
@@ -198,7 +246,7 @@ final class EntryReader {
             long location = locations.location(next);
             ByteBuffer bytes = copyFrom(block, location);
             if (bytes == null) {
-                block = readBlock(logId, location, isScan);
+                block = readBlock(logId, location, isDirect);
                 bytes = copyFrom(block, location);
             }
             Entry entry =
@@ -217,9 +265,9 @@ final class EntryReader {
         return next - start;
     }
 
-    private List<PackedRecord> readBlock(int logId, long location, boolean isScan) {
+    private List<PackedRecord> readBlock(int logId, long location, boolean isDirect) {
         try {
-            return segments.readBlock(logId, location, isScan);
+            return segments.readBlock(logId, location, isDirect);
         } catch (IOException e) {
             return List.of();
         }

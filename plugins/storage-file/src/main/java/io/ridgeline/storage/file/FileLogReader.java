@@ -53,7 +53,7 @@ final class FileLogReader implements LogReader {
         this.index = index;
         this.entries = entries;
         this.damage = damage;
-        this.streams = new StreamReader(index, this::read, bucket::isCold);
+        this.streams = new StreamReader(index, this::read);
     }
 
     /// Runs a query. If it finds that the index is damaged, the next start rebuilds the index.

@@ -1,20 +1,16 @@
 package io.ridgeline.storage.file;
 
 import io.ridgeline.storage.file.disk.Disk;
-import io.ridgeline.storage.file.disk.DiskFile;
 import io.ridgeline.storage.file.disk.Mapping;
 import io.ridgeline.storage.file.disk.PageCacheMisses;
-import io.ridgeline.storage.file.disk.PageLoader;
 import io.ridgeline.storage.file.index.EntryLocations;
 import io.ridgeline.storage.file.manifest.Manifest;
-import io.ridgeline.storage.file.packed.PackedFile;
 import io.ridgeline.storage.file.packed.PackedRecord;
 import io.ridgeline.storage.file.segment.CompactedFile;
 import io.ridgeline.storage.file.segment.Location;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
-import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -37,155 +33,15 @@ final class SegmentFileCache implements AutoCloseable {
 
     /// A result with this many entries, at this mean distance or less, is a part of a scan. The
     /// entries between them belong to other partitions, whose readers will need them, too.
-    static final int SCAN_ENTRIES_MIN = 32;
+    private static final int SCAN_ENTRIES_MIN = 32;
 
     private static final int SCAN_DISTANCE_BYTES_MAX = 64 << 10;
 
-    /// A longer read takes noticeable time even from the page cache.
-    private static final int LOOKUP_BYTES_MAX = 8 << 10;
-
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
-
-    private record Block(int logId, List<PackedRecord> records) {
-        boolean covers(int wantedLogId, int offset) {
-            return logId == wantedLogId
-                    && records.getFirst().offset() <= offset
-                    && offset <= records.getLast().offset();
-        }
-    }
 
     @FunctionalInterface
     private interface FileRead<T extends @Nullable Object> {
-        T from(OpenFile file) throws IOException;
-    }
-
-    private static final class OpenFile {
-        final DiskFile file;
-
-        /// Null unless the segment is compacted.
-        final @Nullable CompactedFile compacted;
-
-        /// Null unless the segment is packed.
-        final @Nullable PackedFile packed;
-
-        /// The small block that was read last. Callers that go through a log entry by entry need it
-        /// again at once. Thousands of open files must not keep one each in memory.
-        volatile WeakReference<@Nullable Block> lastBlock = new WeakReference<>(null);
-
-        final Mapping mapping = new Mapping();
-        volatile @Nullable MemorySegment mapped;
-
-        /// Whether the file has grown beyond its mapping, as the open segment can.
-        volatile boolean isOutgrown;
-
-        PageLoader pages = new PageLoader(MemorySegment.NULL);
-        boolean hasMappingFailed;
-        boolean isReplaced;
-        boolean isInDoubt;
-        int users;
-
-        OpenFile(DiskFile file, long salt) {
-            PackedFile found = null;
-            try {
-                found = PackedFile.openOrThrow(file::read, salt);
-            } catch (IOException _) {
-                // The rest of a plain segment may be readable. The next read finds out again.
-                isInDoubt = true;
-            }
-            this.packed = found;
-            this.compacted = file instanceof CompactedFile view ? view : null;
-            this.file = compacted == null ? file : compacted.stored();
-        }
-
-        void map() {
-            try {
-                MemorySegment whole = mapping.map(file);
-                pages = new PageLoader(whole);
-                mapped = whole;
-            } catch (IOException e) {
-                // The number of mappings is limited. The file can be read without one.
-                hasMappingFailed = true;
-            }
-        }
-
-        boolean hasMapped(long offset, int length) {
-            return compacted == null
-                    && packed == null
-                    && mapped != null
-                    && offset + length <= mapped.byteSize();
-        }
-
-        @Nullable ByteBuffer read(int offset, int length) throws IOException {
-            if (packed != null) {
-                return null;
-            }
-            ByteBuffer bytes = ByteBuffer.allocate(length);
-            if (compacted == null) {
-                readStored(bytes, offset);
-            } else {
-                compacted.read(this::readStored, bytes, offset);
-            }
-            return bytes.flip();
-        }
-
-        List<PackedRecord> readBlock(int logId, int offset, boolean isScan) throws IOException {
-            Block last = lastBlock.get();
-            if (last != null && last.covers(logId, offset)) {
-                return last.records;
-            }
-            List<PackedRecord> records =
-                    packed == null
-                            ? List.of()
-                            : packed.through((to, at) -> readStored(to, at, isScan))
-                                    .blockWith(logId, offset);
-            // A large entry has a block for itself.
-            if (records.size() > 1) {
-                lastBlock = new WeakReference<>(new Block(logId, records));
-            }
-            return records;
-        }
-
-        private int readStored(ByteBuffer to, long offset) throws IOException {
-            return readStored(to, offset, false);
-        }
-
-        private int readStored(ByteBuffer to, long offset, boolean isScan) throws IOException {
-            MemorySegment source = mapped;
-            int count = to.remaining();
-            if (source == null) {
-                return Mapping.NATIVE && !isScan ? readTimed(to, offset) : file.read(to, offset);
-            } else if (offset + count > source.byteSize()) {
-                int read = file.read(to, offset);
-                // An erasure adds blocks to a packed file, and has it opened again when it is done.
-                if (packed == null && read > 0 && offset + read > source.byteSize()) {
-                    isOutgrown = true;
-                }
-                return read;
-            }
-            Mapping.access(() -> {
-                if (!isScan) {
-                    pages.load(offset, count);
-                }
-                return MemorySegment.ofBuffer(to).copyFrom(source.asSlice(offset, count));
-            });
-            to.position(to.position() + count);
-            return count;
-        }
-
-        /// Without a mapping, only the time tells whether the pages were in memory.
-        private int readTimed(ByteBuffer to, long offset) throws IOException {
-            long startedAt = System.nanoTime();
-            int count = file.read(to, offset);
-            if (count <= LOOKUP_BYTES_MAX) {
-                PageCacheMisses.onUnmappedRead(System.nanoTime() - startedAt);
-            }
-            return count;
-        }
-
-        void close() {
-            mapping.close();
-            file.close();
-        }
+        T from(SegmentFile file) throws IOException;
     }
 
     private final Disk disk;
@@ -194,7 +50,7 @@ final class SegmentFileCache implements AutoCloseable {
     private final Map<Long, Manifest.Segment> segments = new HashMap<>();
 
     /// The open files, least recently used first.
-    private final Map<Long, OpenFile> files = new LinkedHashMap<>(16, 0.75f, true);
+    private final Map<Long, SegmentFile> files = new LinkedHashMap<>(16, 0.75f, true);
 
     private int filesMax = FILES_MIN;
     private boolean closed;
@@ -222,15 +78,42 @@ final class SegmentFileCache implements AutoCloseable {
     /// {@return the entries of the block that should have an entry; none if it is damaged} Several
     /// callers may get the same buffers.
     ///
-    /// @param isScan whether the kernel should read ahead
-    List<PackedRecord> readBlock(int logId, long location, boolean isScan) throws IOException {
-        return read(location, file -> file.readBlock(logId, Location.offset(location), isScan));
+    /// @param isDirect whether to touch the pages without asking for them first: in a scan, for
+    ///   which the kernel should read ahead, and after a prefetch
+    List<PackedRecord> readBlock(int logId, long location, boolean isDirect) throws IOException {
+        return read(location, file -> file.readBlock(logId, Location.offset(location), isDirect));
+    }
+
+    /// {@return whether lookups have lately waited for the disk}
+    boolean isCold() {
+        // A simulated disk must not depend on the page cache of the process.
+        return disk.hasThreads() && PageCacheMisses.areRecent();
+    }
+
+    /// Starts to read the page of a packed segment's directory that has an entry.
+    void prefetchDirectory(int logId, long location) throws IOException {
+        SegmentFile file = acquire(Location.segment(location));
+        try {
+            file.prefetchDirectory(logId, Location.offset(location));
+        } finally {
+            release(file);
+        }
+    }
+
+    /// Starts to read an entry. In a packed segment, it waits for the page of the directory.
+    void prefetchEntry(int logId, long location, int length) throws IOException {
+        SegmentFile file = acquire(Location.segment(location));
+        try {
+            file.prefetchEntry(logId, Location.offset(location), length);
+        } finally {
+            release(file);
+        }
     }
 
     private <T extends @Nullable Object> T read(long location, FileRead<T> read)
             throws IOException {
         while (true) {
-            OpenFile file = acquire(Location.segment(location));
+            SegmentFile file = acquire(Location.segment(location));
             T result;
             boolean isReplaced;
             try {
@@ -251,7 +134,7 @@ final class SegmentFileCache implements AutoCloseable {
     ///
     /// @return their unchecked bytes, one after the other; empty if a page cannot be read
     ByteBuffer copyMapped(EntryLocations locations, int bytesMax) {
-        List<OpenFile> sources = new ArrayList<>(locations.count());
+        List<SegmentFile> sources = new ArrayList<>(locations.count());
         int bytes = acquireMapped(locations, bytesMax, sources);
         if (sources.isEmpty()) {
             return NOTHING;
@@ -268,10 +151,10 @@ final class SegmentFileCache implements AutoCloseable {
 
     /// {@return the size of the entries whose files were added to `sources`}
     private synchronized int acquireMapped(
-            EntryLocations locations, int bytesMax, List<OpenFile> sources) {
+            EntryLocations locations, int bytesMax, List<SegmentFile> sources) {
         int bytes = 0;
         long segment = -1;
-        @Nullable OpenFile file = null;
+        @Nullable SegmentFile file = null;
         for (int i = 0; i < locations.count() && locations.entry(i) == null && !closed; i++) {
             long location = locations.location(i);
             int length = locations.length(i);
@@ -293,7 +176,7 @@ final class SegmentFileCache implements AutoCloseable {
         return bytes;
     }
 
-    private static ByteBuffer copy(EntryLocations locations, List<OpenFile> sources, byte[] to) {
+    private static ByteBuffer copy(EntryLocations locations, List<SegmentFile> sources, byte[] to) {
         boolean isScan = isScan(locations);
         int at = 0;
         for (int i = 0; i < sources.size(); i++) {
@@ -316,19 +199,18 @@ final class SegmentFileCache implements AutoCloseable {
 
     /// {@return whether the kernel should read ahead for a result}
     static boolean isScan(EntryLocations locations) {
-        return locations.count() >= SCAN_ENTRIES_MIN
-                && isScan(locations.location(0), locations.location(SCAN_ENTRIES_MIN - 1));
-    }
-
-    /// {@return the same for the locations of the first and last of [#SCAN_ENTRIES_MIN] entries}
-    static boolean isScan(long first, long last) {
+        if (locations.count() < SCAN_ENTRIES_MIN) {
+            return false;
+        }
+        long first = locations.location(0);
+        long last = locations.location(SCAN_ENTRIES_MIN - 1);
         return Location.segment(first) == Location.segment(last)
                 && Math.abs(Location.offset(last) - Location.offset(first))
                         <= SCAN_ENTRIES_MIN * SCAN_DISTANCE_BYTES_MAX;
     }
 
-    private synchronized void releaseAll(List<OpenFile> sources) {
-        for (OpenFile file : sources) {
+    private synchronized void releaseAll(List<SegmentFile> sources) {
+        for (SegmentFile file : sources) {
             release(file);
         }
     }
@@ -342,7 +224,7 @@ final class SegmentFileCache implements AutoCloseable {
 
     /// Has all reads of a segment use its file as it is now, also those that are running.
     synchronized void reopen(long number) {
-        @Nullable OpenFile old = files.remove(number);
+        @Nullable SegmentFile old = files.remove(number);
         if (old != null) {
             old.isReplaced = true;
             if (old.users == 0) {
@@ -351,11 +233,11 @@ final class SegmentFileCache implements AutoCloseable {
         }
     }
 
-    private synchronized OpenFile acquire(long number) throws IOException {
+    private synchronized SegmentFile acquire(long number) throws IOException {
         if (closed) {
             throw new IOException("closed");
         }
-        @Nullable OpenFile file = files.get(number);
+        @Nullable SegmentFile file = files.get(number);
         if (file == null || file.isOutgrown) {
             reopen(number);
             file = open(number);
@@ -367,19 +249,19 @@ final class SegmentFileCache implements AutoCloseable {
         return file;
     }
 
-    private boolean mayMap(long number, OpenFile file) {
+    private boolean mayMap(long number, SegmentFile file) {
         long open = openSegment.getAsLong();
         return !file.hasMappingFailed
                 && (number < open || (number == open && file.file.isMappingLive()));
     }
 
-    private OpenFile open(long number) throws IOException {
+    private SegmentFile open(long number) throws IOException {
         Manifest.Segment segment = segments.get(number);
         if (segment == null) {
             throw new IOException("no segment " + number);
         }
-        OpenFile file =
-                new OpenFile(
+        SegmentFile file =
+                new SegmentFile(
                         CompactedFile.open(disk, segment.path(folder), segment.salt()),
                         segment.salt());
         if (!file.isInDoubt) {
@@ -390,14 +272,14 @@ final class SegmentFileCache implements AutoCloseable {
     }
 
     /// Makes room for another file: raises the limit if possible, and otherwise closes files.
-    private void makeRoomFor(OpenFile next) {
+    private void makeRoomFor(SegmentFile next) {
         // The directory of a compacted segment takes too much heap for that.
         if (files.size() >= filesMax && next.compacted == null && disk.takeSpareDescriptor()) {
             filesMax++;
         }
-        Iterator<OpenFile> eldest = files.values().iterator();
+        Iterator<SegmentFile> eldest = files.values().iterator();
         while (files.size() >= filesMax && eldest.hasNext()) {
-            OpenFile file = eldest.next();
+            SegmentFile file = eldest.next();
             if (file.users == 0) {
                 file.close();
                 eldest.remove();
@@ -406,7 +288,7 @@ final class SegmentFileCache implements AutoCloseable {
     }
 
     /// {@return whether the file was replaced while it was in use}
-    private synchronized boolean release(OpenFile file) {
+    private synchronized boolean release(SegmentFile file) {
         file.users--;
         if ((closed || file.isReplaced || file.isInDoubt) && file.users == 0) {
             file.close();
@@ -417,7 +299,7 @@ final class SegmentFileCache implements AutoCloseable {
     @Override
     public synchronized void close() {
         closed = true;
-        for (OpenFile file : files.values()) {
+        for (SegmentFile file : files.values()) {
             if (file.users == 0) {
                 file.close();
             }

@@ -6,16 +6,11 @@ import io.ridgeline.spi.storage.Direction;
 import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.StorageException;
 import io.ridgeline.spi.storage.StreamEntries;
-import io.ridgeline.storage.file.disk.PageCacheMisses;
-import io.ridgeline.storage.file.disk.ParallelReads;
 import io.ridgeline.storage.file.index.EntryLocations;
 import io.ridgeline.storage.file.index.PartitionIndex;
 import io.ridgeline.storage.file.index.Postings;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.Callable;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /// Reads the streams of one log: finds their postings, then the locations of those entries, then
@@ -30,24 +25,12 @@ final class StreamReader {
     private static final int FEW_POSTINGS_BACKWARD = 8;
     private static final int FEW_BYTES = 4096;
 
-    /// The most entries that are requested from the disk together.
-    private static final int TOGETHER_MAX = 64;
-
-    /// Entries at a lower mean distance in their log share pages and blocks.
-    private static final int SCATTERED_DISTANCE_MIN = 16;
-
     private final PartitionIndex index;
     private final Function<EntryLocations, List<Entry>> reader;
-    private final BooleanSupplier isCold;
 
     /// @param reader returns the entries before the first damaged one, and throws if that is the
     ///   first
-    /// @param isCold tells whether lookups have lately waited for the disk
-    StreamReader(
-            PartitionIndex index,
-            Function<EntryLocations, List<Entry>> reader,
-            BooleanSupplier isCold) {
-        this.isCold = isCold;
+    StreamReader(PartitionIndex index, Function<EntryLocations, List<Entry>> reader) {
         this.index = index;
         this.reader = reader;
     }
@@ -109,25 +92,6 @@ final class StreamReader {
         return last.isEmpty() ? -1L : nextVersion(last.getFirst(), stream) - 1;
     }
 
-    /// {@return whether the entries of postings lie so close together that the kernel reads ahead}
-    private boolean isScan(Postings postings) {
-        if (postings.count() < SegmentFileCache.SCAN_ENTRIES_MIN) {
-            return false;
-        }
-        EntryLocations ends = new EntryLocations(Integer.MAX_VALUE);
-        for (int i : new int[] {0, SegmentFileCache.SCAN_ENTRIES_MIN - 1}) {
-            index.findEntries(postings.index(i), postings.index(i), ends);
-        }
-        return ends.count() == 2 && SegmentFileCache.isScan(ends.location(0), ends.location(1));
-    }
-
-    private static boolean isScattered(Postings postings, int first) {
-        int steps = postings.count() - 1 - first;
-        return steps > 0
-                && Math.abs(postings.index(first + steps) - postings.index(first))
-                        >= (long) steps * SCATTERED_DISTANCE_MIN;
-    }
-
     private static int placeOf(StreamKey stream, Entry entry) {
         return entry.hasEvents() ? entry.transaction().streams().indexOf(stream) : -1;
     }
@@ -171,65 +135,12 @@ final class StreamReader {
             bytes += entry.lengthBytes();
         }
 
-        /// The last test reads the index, so the others come first.
-        private boolean mayGainFromThreads(Postings postings) {
-            return bytesMax >= FEW_BYTES
-                    && isCold.getAsBoolean()
-                    && isScattered(postings, 0)
-                    && !isScan(postings);
-        }
-
-        /// Adds the first entries of postings that lie far apart. While these are not cached,
-        /// several are requested together.
-        ///
-        /// @return the number of postings that were used
-        private int addScattered(Postings postings) {
-            int next = 0;
-            long misses = PageCacheMisses.count();
-            // A single entry shows whether the others are worth the threads.
-            int count = 1;
-            while (hasRoom() && isScattered(postings, next)) {
-                int end = Math.min(next + count, postings.count());
-                long bytesEach = (bytesMax - bytes) / (end - next);
-                List<Callable<Optional<Entry>>> reads = new ArrayList<>();
-                for (int i = next; i < end; i++) {
-                    long entryIndex = postings.index(i);
-                    reads.add(() -> read(entryIndex, bytesEach));
-                }
-                for (Optional<Entry> entry : ParallelReads.run(reads)) {
-                    if (entry.isEmpty()) {
-                        break;
-                    } else if (placeOf(stream, entry.get()) >= 0) {
-                        add(entry.get());
-                    }
-                    next++;
-                }
-                if (next < end || PageCacheMisses.count() == misses) {
-                    break;
-                }
-                misses = PageCacheMisses.count();
-                // Leaves room for entries of twice the size of those so far.
-                long expectedBytes = 2 * bytes / Math.max(1, entries.size()) + 1;
-                count = Math.clamp((bytesMax - bytes) / expectedBytes, 1, TOGETHER_MAX);
-            }
-            return next;
-        }
-
-        /// {@return an entry; empty if it is larger, or not part of the query}
-        private Optional<Entry> read(long entryIndex, long entryBytesMax) {
-            EntryLocations location = new EntryLocations(1);
-            index.findEntries(entryIndex, Math.min(entryIndex, lastIndex), location);
-            return location.count() == 0 || location.length(0) > entryBytesMax
-                    ? Optional.empty()
-                    : Optional.of(reader.apply(location).getFirst());
-        }
-
         /// Adds the entries of postings, and omits those of other streams with the same hash.
         ///
         /// @return false if the page ends before the last of them, because it is full or an entry
         ///   is damaged
         boolean addAll(Postings postings) {
-            int next = mayGainFromThreads(postings) ? addScattered(postings) : 0;
+            int next = 0;
             while (next < postings.count()) {
                 if (!hasRoom()) {
                     return false;

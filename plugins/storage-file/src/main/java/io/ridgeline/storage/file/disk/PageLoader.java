@@ -18,6 +18,7 @@ public final class PageLoader {
     private static final int SCAN_AFTER_MISSES = 3;
 
     private final MemorySegment file;
+    private volatile long loadedStart = Long.MAX_VALUE;
     private volatile long loadedEnd = -1;
     private volatile int adjacentMisses;
 
@@ -29,20 +30,53 @@ public final class PageLoader {
     /// Makes sure that reading a range causes no read-ahead, unless it continues a scan. Call it
     /// within [Mapping#access].
     public void load(long offset, int length) {
-        boolean isSample = ThreadLocalRandom.current().nextInt(SAMPLE_EVERY) == 0;
-        if ((PageCacheMisses.isCacheTrusted() && !isSample) || !file.isMapped()) {
-            return;
-        }
-        if (!file.asSlice(offset, length).isLoaded()) {
-            PageCacheMisses.onMiss();
-            loadMissing(offset, length);
-        } else if (isSample) {
-            PageCacheMisses.onSampledHit();
+        boolean isSample = isSample();
+        if ((isSample || !PageCacheMisses.isCacheTrusted())
+                && isMissing(offset, length, isSample)) {
+            toRead(offset, length).load();
         }
     }
 
-    private void loadMissing(long offset, int length) {
-        int misses = Math.abs(offset - loadedEnd) <= 2 * PAGE_BYTES ? adjacentMisses + 1 : 0;
+    /// Does the same, but does not wait for the pages.
+    public void request(long offset, int length) {
+        // Pages that are on their way would count as missing again, and so as a scan.
+        if (!file.isMapped()
+                || (offset >= loadedStart
+                        && (offset + length - 1) / PAGE_BYTES <= (loadedEnd - 1) / PAGE_BYTES)) {
+            return;
+        }
+        // A JVM requests a page as cheaply as it asks for it.
+        boolean isSample = isSample();
+        boolean asks = isSample || Mapping.NATIVE || isAdjacent(offset);
+        if (!asks || isMissing(offset, length, isSample)) {
+            Prefetcher.request(toRead(offset, length));
+        }
+    }
+
+    private static boolean isSample() {
+        return ThreadLocalRandom.current().nextInt(SAMPLE_EVERY) == 0;
+    }
+
+    private boolean isMissing(long offset, int length, boolean isSample) {
+        if (!file.isMapped()) {
+            return false;
+        }
+        boolean isMissing = !file.asSlice(offset, length).isLoaded();
+        if (isMissing) {
+            PageCacheMisses.onMiss();
+        } else if (isSample) {
+            PageCacheMisses.onSampledHit();
+        }
+        return isMissing;
+    }
+
+    private boolean isAdjacent(long offset) {
+        return Math.abs(offset - loadedEnd) <= 2 * PAGE_BYTES;
+    }
+
+    /// {@return a range, and more if it continues a scan}
+    private MemorySegment toRead(long offset, int length) {
+        int misses = isAdjacent(offset) ? adjacentMisses + 1 : 0;
         long ahead =
                 misses < SCAN_AFTER_MISSES
                         ? 0
@@ -51,7 +85,8 @@ public final class PageLoader {
                                 READ_AHEAD_BYTES_MAX);
         long end = Math.min(offset + length + ahead, file.byteSize());
         adjacentMisses = misses;
+        loadedStart = offset;
         loadedEnd = end;
-        file.asSlice(offset, end - offset).load();
+        return file.asSlice(offset, end - offset);
     }
 }

@@ -193,6 +193,20 @@ final class BlockReader implements AutoCloseable {
         if (blockCount == 0) {
             return null;
         }
+        long high = numberOf(key, second);
+        Block found = readBlock(Math.max(high, 0), false);
+        ByteBuffer block = found.bytes();
+        boolean begins = compare(block.getLong(8), block.getLong(16), key, second) <= 0;
+        boolean ends = compare(block.getLong(24), block.getLong(32), key, second) > 0;
+        if (high < 0 ? begins : !begins || (!ends && high < blockCount - 1)) {
+            throw damaged("directory");
+        }
+        return high < 0 ? null : found;
+    }
+
+    /// {@return the last block that does not begin after a row, according to the directory; −1 if
+    /// there is none}
+    private long numberOf(long key, long second) {
         long low = 0;
         long high = blockCount - 1;
         while (low <= high) {
@@ -204,14 +218,7 @@ final class BlockReader implements AutoCloseable {
                 high = middle - 1;
             }
         }
-        Block found = readBlock(Math.max(high, 0));
-        ByteBuffer block = found.bytes();
-        boolean begins = compare(block.getLong(8), block.getLong(16), key, second) <= 0;
-        boolean ends = compare(block.getLong(24), block.getLong(32), key, second) > 0;
-        if (high < 0 ? begins : !begins || (!ends && high < blockCount - 1)) {
-            throw damaged("directory");
-        }
-        return high < 0 ? null : found;
+        return high;
     }
 
     static int compare(long key1, long second1, long key2, long second2) {
@@ -221,27 +228,55 @@ final class BlockReader implements AutoCloseable {
 
     /// {@return the block with a number}
     Block block(long number) {
-        return access(() -> readBlock(number));
+        return access(() -> readBlock(number, false));
     }
 
-    private Block readBlock(long number) {
-        long entry = directory + number * DIRECTORY_ENTRY_BYTES;
-        long at = bytes.get(LONG, entry + 16);
+    /// {@return a block after its [#prefetch(long)]}
+    Block prefetchedBlock(long number) {
+        return access(() -> readBlock(number, true));
+    }
+
+    /// Starts to read the block that covers a row.
+    void prefetch(long key, long second) {
+        prefetch(Math.max(access(() -> numberOf(key, second)), 0));
+    }
+
+    /// Starts to read a block, if it exists.
+    void prefetch(long number) {
+        if (number < blockCount) {
+            access(() -> {
+                long at = offsetOf(number);
+                pages.request(at, extentOf(number, at));
+                return true;
+            });
+        }
+    }
+
+    /// The directory and the Bloom filter are small and always needed, so they may be read ahead.
+    private long offsetOf(long number) {
+        long at = bytes.get(LONG, directory + number * DIRECTORY_ENTRY_BYTES + 16);
         if (at < 0 || at > directory - HEADER_BYTES) {
             throw damaged("directory");
         }
-        // The directory and the Bloom filter are small and always needed, so they may be read
-        // ahead.
+        return at;
+    }
+
+    /// {@return the length of a block according to the directory, whose next entry may be damaged}
+    private int extentOf(long number, long at) {
         long next =
                 number + 1 < blockCount
-                        ? bytes.get(LONG, entry + DIRECTORY_ENTRY_BYTES + 16)
+                        ? bytes.get(LONG, directory + (number + 1) * DIRECTORY_ENTRY_BYTES + 16)
                         : directory;
-        pages.load(
-                at,
-                Math.clamp(
-                        Math.min(next, directory) - at,
-                        HEADER_BYTES,
-                        HEADER_BYTES + CONTENT_BYTES_MAX));
+        return Math.clamp(
+                Math.min(next, directory) - at, HEADER_BYTES, HEADER_BYTES + CONTENT_BYTES_MAX);
+    }
+
+    private Block readBlock(long number, boolean isPrefetched) {
+        long entry = directory + number * DIRECTORY_ENTRY_BYTES;
+        long at = offsetOf(number);
+        if (!isPrefetched) {
+            pages.load(at, extentOf(number, at));
+        }
         int length = bytes.get(INT, at + 4);
         if (length < 0 || length > Math.min(CONTENT_BYTES_MAX, directory - HEADER_BYTES - at)) {
             throw damaged("block " + number);

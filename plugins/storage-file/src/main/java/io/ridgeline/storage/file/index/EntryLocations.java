@@ -8,6 +8,9 @@ import org.jspecify.annotations.Nullable;
 public final class EntryLocations {
     private static final int CAPACITY_MIN = 16;
 
+    /// The size of an entry by which their number in a result is estimated.
+    private static final int EXPECTED_ENTRY_BYTES = 1024;
+
     private final int bytesMax;
     private long bytes;
     private int count;
@@ -24,6 +27,11 @@ public final class EntryLocations {
     /// {@return whether the result can take another entry}
     public boolean hasRoom() {
         return count == 0 || bytes < bytesMax;
+    }
+
+    /// {@return an estimate of the number of further entries that the result can take}
+    int expectedRoom() {
+        return (int) ((bytesMax - bytes) / EXPECTED_ENTRY_BYTES);
     }
 
     void add(long index, long location, int length, @Nullable Entry entry) {

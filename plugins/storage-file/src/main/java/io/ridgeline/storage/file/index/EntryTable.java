@@ -107,12 +107,12 @@ final class EntryTable implements AutoCloseable {
     /// since the entries of a stream are rarely in the same block.
     ///
     /// @return false if the entry is not in this table
-    boolean locate(int logId, long index, EntryLocations found) {
+    boolean locate(int logId, long index, boolean isPrefetched, EntryLocations found) {
         int place = Arrays.binarySearch(logIds, logId);
         if (place < 0 || !rangesInOrder[place].contains(index)) {
             return false;
         }
-        ByteBuffer block = read(place, index).bytes();
+        ByteBuffer block = read(place, index, isPrefetched).bytes();
         long row = index - block.getLong(BlockReader.FIRST_SECOND);
         BlockContent content = new BlockContent(block);
         try {
@@ -138,18 +138,28 @@ final class EntryTable implements AutoCloseable {
         }
     }
 
+    /// Starts to read the block with an entry, if it is in this table.
+    void prefetch(int logId, long index) {
+        int place = Arrays.binarySearch(logIds, logId);
+        if (place >= 0 && rangesInOrder[place].contains(index)) {
+            blocks.prefetch(
+                    firstBlocks[place] + (index - rangesInOrder[place].firstIndex) / blockRows);
+        }
+    }
+
     private BlockReader.Block find(int logId, long index) {
-        return read(Arrays.binarySearch(logIds, logId), index);
+        return read(Arrays.binarySearch(logIds, logId), index, false);
     }
 
     /// {@return the block with an entry of the log at a position}
-    private BlockReader.Block read(int place, long index) {
+    private BlockReader.Block read(int place, long index, boolean isPrefetched) {
         long distance = index - rangesInOrder[place].firstIndex;
         long number = firstBlocks[place] + distance / blockRows;
         if (number >= blocks.blockCount()) {
             throw blocks.damaged("directory");
         }
-        BlockReader.Block block = blocks.block(number);
+        BlockReader.Block block =
+                isPrefetched ? blocks.prefetchedBlock(number) : blocks.block(number);
         if (block.bytes().getLong(BlockReader.FIRST_KEY) != logIds[place]
                 || block.bytes().getLong(BlockReader.FIRST_SECOND)
                         != index - distance % blockRows) {

@@ -550,13 +550,16 @@ public final class PartitionIndex {
                 runs = bucket.acquireRuns();
             }
             try (runs) {
+                int prefetchedEnd =
+                        runs.prefetch(logId, postings::index, next, postings.count(), found);
+                boolean isPrefetched = prefetchedEnd > next;
                 for (;
-                        next < postings.count()
+                        next < (isPrefetched ? prefetchedEnd : postings.count())
                                 && found.hasRoom()
                                 && postings.index(next) < firstInMemory;
                         next++) {
                     if (postings.index(next) <= lastIndex) {
-                        runs.locate(logId, postings.index(next), found);
+                        runs.locate(logId, postings.index(next), isPrefetched, found);
                     }
                 }
             }
@@ -597,6 +600,7 @@ public final class PartitionIndex {
                 }
             }
             try (SortedRunSet runs = bucket.acquireRuns()) {
+                runs.prefetch(logId, i -> indexes[i], next, indexes.length, found);
                 SortedRunSet.Cursor cursor = runs.cursor(logId);
                 while (next < indexes.length
                         && found.hasRoom()

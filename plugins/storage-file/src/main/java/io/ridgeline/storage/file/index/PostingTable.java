@@ -84,6 +84,13 @@ final class PostingTable implements AutoCloseable {
         return blocks.mayContain(storedKey(key));
     }
 
+    /// Starts to read the block that would have the postings of a key around a version.
+    void prefetch(long key, long version) {
+        if (mayContain(key)) {
+            blocks.prefetch(storedKey(key), version);
+        }
+    }
+
     /// Finds the entries that may have an event id.
     ///
     /// @param anyPartitionKey whether to ignore the part of the key that is the partition key

@@ -1,7 +1,9 @@
 package io.ridgeline.storage.file.index;
 
+import io.ridgeline.storage.file.disk.PageCacheMisses;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// A snapshot of a bucket's sorted runs, oldest entries first. Its runs stay open until all holders
@@ -60,12 +62,30 @@ final class SortedRunSet implements AutoCloseable {
     }
 
     /// Adds the location of a single entry, if there is one.
-    void locate(int logId, long index, EntryLocations found) {
+    void locate(int logId, long index, boolean isPrefetched, EntryLocations found) {
         for (int i = 0; i < runs.size(); i++) {
-            if (runs.get(i).entries.locate(logId, index, found)) {
+            if (runs.get(i).entries.locate(logId, index, isPrefetched, found)) {
                 return;
             }
         }
+    }
+
+    /// Starts to read the locations of some entries of a log, as many as a result probably has room
+    /// for, while lookups miss the page cache.
+    ///
+    /// @param indexes has the log indexes of the entries, from `first` to before `end`
+    /// @return the end of those that it has requested
+    int prefetch(int logId, IntToLongFunction indexes, int first, int end, EntryLocations found) {
+        int count = Math.min(end - first, found.expectedRoom());
+        if (count <= 1 || !PageCacheMisses.areRecent()) {
+            return first;
+        }
+        for (int i = first; i < first + count; i++) {
+            for (SortedRun run : runs) {
+                run.entries.prefetch(logId, indexes.applyAsLong(i));
+            }
+        }
+        return first + count;
     }
 
     /// {@return the last index whose first sequence is not above a sequence; −1 if there is none}
@@ -110,6 +130,11 @@ final class SortedRunSet implements AutoCloseable {
     /// ones up to it.
     void find(
             PostingKind kind, long key, long version, boolean ascending, int max, Postings found) {
+        if (runs.size() > 1 && PageCacheMisses.areRecent()) {
+            for (SortedRun run : runs) {
+                run.postings(kind).prefetch(key, ascending ? version + 1 : version);
+            }
+        }
         for (SortedRun run : runs) {
             PostingTable table = run.postings(kind);
             if (ascending) {

@@ -38,6 +38,9 @@ public final class PackedFile {
     /// @param copy the copy that was read
     record Page(int copy, List<BlockAddress> rows) {}
 
+    /// A part of the file.
+    public record Extent(long position, int length) {}
+
     private record StoredPage(int copy, ByteBuffer bytes) {}
 
     private PackedFile(ByteSource file, Label label, long[] firstKeys) {
@@ -193,12 +196,25 @@ public final class PackedFile {
     ///
     /// @param offset the offset of that entry in the original segment
     public List<PackedRecord> blockWith(int logId, int offset) throws IOException {
+        BlockAddress block = addressOf(logId, offset);
+        List<PackedRecord> records = block == null ? null : records(block);
+        return records == null ? List.of() : records;
+    }
+
+    /// {@return the block that should have an entry; null if there is none, or its page of the
+    /// directory is damaged}
+    public @Nullable BlockAddress addressOf(int logId, int offset) throws IOException {
         long key = BlockAddress.key(logId, offset);
         int number = pageOf(key);
         StoredPage page = number < 0 ? null : storedPage(number);
         BlockAddress row = page == null ? null : BlockAddress.find(page.bytes, key);
-        List<PackedRecord> records = row != null && row.logId() == logId ? records(row) : null;
-        return records == null ? List.of() : records;
+        return row != null && row.logId() == logId ? row : null;
+    }
+
+    /// {@return the part of the file that [#addressOf] reads; null if there is none}
+    public @Nullable Extent directoryPageOf(int logId, int offset) {
+        int number = pageOf(BlockAddress.key(logId, offset));
+        return number < 0 ? null : new Extent(label.pageAt(0, number), label.pageBytes(number));
     }
 
     /// {@return the entries of a block; null if it is damaged}

@@ -1,14 +1,13 @@
 package io.ridgeline.storage.file.disk;
 
+import static io.ridgeline.storage.file.disk.CachedPages.PAGE;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
-import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -19,43 +18,40 @@ import org.junit.jupiter.api.io.TempDir;
 /// Counts the pages that the kernel has read from a real disk.
 @EnabledOnOs(OS.LINUX)
 class PageLoaderTest {
-    private static final int PAGE = 4096;
     private static final int PAGES = 4096;
 
-    private final Mapping mapping = new Mapping();
-    private MemorySegment file = MemorySegment.NULL;
+    private CachedPages cached;
+    private MemorySegment file;
 
     @BeforeEach
     void mapAFileThatIsNotCached(@TempDir Path folder) throws IOException, InterruptedException {
-        try (DiskFile created = new RealDisk(folder).open("file", true)) {
-            created.write(ByteBuffer.allocate(PAGES * PAGE), 0);
-            created.sync();
-            new ProcessBuilder(
-                            "dd",
-                            "if=" + folder.resolve("file"),
-                            "iflag=nocache",
-                            "count=0",
-                            "status=none")
-                    .start()
-                    .waitFor();
-            file = mapping.map(created);
-        }
-        assumeTrue(cachedPages() == 0, "this file system keeps its files in memory");
+        Files.write(folder.resolve("file"), new byte[PAGES * PAGE]);
+        cached = new CachedPages(folder, "file");
+        file = cached.file();
         // Other tests of this process may have found all their pages, so that only samples ask.
-        while (cachedPages() == 0) {
-            new PageLoader(file).load((PAGES - 1L) * PAGE, 1);
-        }
+        PageCacheMisses.onMiss();
     }
 
     @AfterEach
     void unmap() {
-        mapping.close();
+        if (cached != null) {
+            cached.close();
+        }
     }
 
-    private long cachedPages() {
-        return LongStream.range(0, PAGES)
-                .filter(page -> file.asSlice(page * PAGE, 1).isLoaded())
-                .count();
+    @Test
+    void requestedPagesArriveWithoutBeingTouched() {
+        PageLoader loader = new PageLoader(file);
+        for (long page = 100; page <= 2_000; page += 100) {
+            for (int offset = 0; offset < 4_000; offset += 400) {
+                loader.request(page * PAGE + offset, 400);
+            }
+        }
+
+        for (long page = 100; page <= 2_000; page += 100) {
+            cached.await(page * PAGE);
+        }
+        assertThat(cached.count()).isEqualTo(20);
     }
 
     @Test
@@ -67,7 +63,7 @@ class PageLoaderTest {
             file.asSlice(page * PAGE + 10, 400).toArray(ValueLayout.JAVA_BYTE);
         }
 
-        assertThat(cachedPages()).isLessThanOrEqualTo(21);
+        assertThat(cached.count()).isEqualTo(20);
     }
 
     @Test
@@ -78,6 +74,6 @@ class PageLoaderTest {
             loader.load(offset, 500);
         }
 
-        assertThat(cachedPages()).isBetween(1_010L, 1_300L);
+        assertThat(cached.count()).isBetween(1_010L, 1_300L);
     }
 }
