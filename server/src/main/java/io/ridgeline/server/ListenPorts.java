@@ -39,15 +39,17 @@ final class ListenPorts {
             throws BindException {
         try {
             Socket socket = new Socket();
-            socket.setReuseAddress(true);
-            socket.bind(new InetSocketAddress(InetAddress.getByName(host), port));
-            int bound = socket.getLocalPort();
-            if (staysBound) {
-                RESERVATIONS.add(socket);
-            } else {
-                socket.close();
+            try {
+                socket.setReuseAddress(true);
+                socket.bind(new InetSocketAddress(InetAddress.getByName(host), port));
+                return socket.getLocalPort();
+            } finally {
+                if (staysBound && socket.isBound()) {
+                    RESERVATIONS.add(socket);
+                } else {
+                    socket.close();
+                }
             }
-            return bound;
         } catch (IOException e) {
             throw new BindException(
                     "cannot listen on %s:%s: %s; check --host and %s"

@@ -104,7 +104,9 @@ final class EntryReader {
     ///
     /// @return whether it has done so
     private boolean prefetch(int logId, EntryLocations locations) {
-        if (locations.count() <= 1 || !segments.isCold() || SegmentFileCache.isScan(locations)) {
+        if (locations.count() <= 1
+                || !segments.isWorthPrefetching()
+                || SegmentFileCache.isScan(locations)) {
             return false;
         }
         int[] onDisk =
@@ -132,9 +134,9 @@ final class EntryReader {
     }
 
     private boolean waitsForDisk(int logId, EntryLocations locations, int i) {
-        long misses = PageCacheMisses.count();
+        long startedAt = System.nanoTime();
         readAt(null, logId, locations.index(i), locations.location(i), locations.length(i));
-        return PageCacheMisses.count() != misses;
+        return PageCacheMisses.isSlow(System.nanoTime() - startedAt);
     }
 
     /// Reads the first entries, as far as they are intact and in mapped segments. They are copied
@@ -232,7 +234,7 @@ final class EntryReader {
             int logId,
             EntryLocations locations,
             int start,
-            boolean isDirect,
+            boolean skipsLoader,
             List<Entry> found) {
         long segment = Location.segment(locations.location(start));
         // The cache keeps one block for each file, which other readers replace at any time.
@@ -246,7 +248,7 @@ final class EntryReader {
             long location = locations.location(next);
             ByteBuffer bytes = copyFrom(block, location);
             if (bytes == null) {
-                block = readBlock(logId, location, isDirect);
+                block = readBlock(logId, location, skipsLoader);
                 bytes = copyFrom(block, location);
             }
             Entry entry =
@@ -265,9 +267,9 @@ final class EntryReader {
         return next - start;
     }
 
-    private List<PackedRecord> readBlock(int logId, long location, boolean isDirect) {
+    private List<PackedRecord> readBlock(int logId, long location, boolean skipsLoader) {
         try {
-            return segments.readBlock(logId, location, isDirect);
+            return segments.readBlock(logId, location, skipsLoader);
         } catch (IOException e) {
             return List.of();
         }

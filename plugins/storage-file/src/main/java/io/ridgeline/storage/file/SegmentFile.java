@@ -99,8 +99,8 @@ final class SegmentFile {
         return bytes.flip();
     }
 
-    /// @param isDirect see [SegmentFileCache#readBlock]
-    List<PackedRecord> readBlock(int logId, int offset, boolean isDirect) throws IOException {
+    /// @param skipsLoader see [SegmentFileCache#readBlock]
+    List<PackedRecord> readBlock(int logId, int offset, boolean skipsLoader) throws IOException {
         Block last = lastBlock.get();
         if (last != null && last.covers(logId, offset)) {
             return last.records;
@@ -108,7 +108,7 @@ final class SegmentFile {
         List<PackedRecord> records =
                 packed == null
                         ? List.of()
-                        : packed.through((to, at) -> readStored(to, at, isDirect))
+                        : packed.through((to, at) -> readStored(to, at, skipsLoader))
                                 .blockWith(logId, offset);
         // A large entry has a block for itself.
         if (records.size() > 1) {
@@ -134,6 +134,9 @@ final class SegmentFile {
             }
         } else if (compacted == null) {
             prefetchStored(offset, length);
+        } else if (offset < compacted.size()) {
+            // Only the block's table has the exact place, but the entry often shares its page.
+            prefetchStored(compacted.blockPosition(offset), length);
         }
     }
 
@@ -151,11 +154,11 @@ final class SegmentFile {
         return readStored(to, offset, false);
     }
 
-    private int readStored(ByteBuffer to, long offset, boolean isDirect) throws IOException {
+    private int readStored(ByteBuffer to, long offset, boolean skipsLoader) throws IOException {
         MemorySegment source = mapped;
         int count = to.remaining();
         if (source == null) {
-            return Mapping.NATIVE && !isDirect ? readTimed(to, offset) : file.read(to, offset);
+            return Mapping.NATIVE && !skipsLoader ? readTimed(to, offset) : file.read(to, offset);
         } else if (offset + count > source.byteSize()) {
             int read = file.read(to, offset);
             // An erasure adds blocks to a packed file, and has it opened again when it is done.
@@ -165,7 +168,7 @@ final class SegmentFile {
             return read;
         }
         Mapping.access(() -> {
-            if (!isDirect) {
+            if (!skipsLoader) {
                 pages.load(offset, count);
             }
             return MemorySegment.ofBuffer(to).copyFrom(source.asSlice(offset, count));

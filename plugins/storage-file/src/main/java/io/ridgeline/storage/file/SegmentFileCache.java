@@ -2,7 +2,7 @@ package io.ridgeline.storage.file;
 
 import io.ridgeline.storage.file.disk.Disk;
 import io.ridgeline.storage.file.disk.Mapping;
-import io.ridgeline.storage.file.disk.PageCacheMisses;
+import io.ridgeline.storage.file.disk.Prefetcher;
 import io.ridgeline.storage.file.index.EntryLocations;
 import io.ridgeline.storage.file.manifest.Manifest;
 import io.ridgeline.storage.file.packed.PackedRecord;
@@ -78,16 +78,15 @@ final class SegmentFileCache implements AutoCloseable {
     /// {@return the entries of the block that should have an entry; none if it is damaged} Several
     /// callers may get the same buffers.
     ///
-    /// @param isDirect whether to touch the pages without asking for them first: in a scan, for
+    /// @param skipsLoader whether to touch the pages without asking for them first: in a scan, for
     ///   which the kernel should read ahead, and after a prefetch
-    List<PackedRecord> readBlock(int logId, long location, boolean isDirect) throws IOException {
-        return read(location, file -> file.readBlock(logId, Location.offset(location), isDirect));
+    List<PackedRecord> readBlock(int logId, long location, boolean skipsLoader) throws IOException {
+        return read(
+                location, file -> file.readBlock(logId, Location.offset(location), skipsLoader));
     }
 
-    /// {@return whether lookups have lately waited for the disk}
-    boolean isCold() {
-        // A simulated disk must not depend on the page cache of the process.
-        return disk.hasThreads() && PageCacheMisses.areRecent();
+    boolean isWorthPrefetching() {
+        return Prefetcher.isWorthwhile(disk);
     }
 
     /// Starts to read the page of a packed segment's directory that has an entry.

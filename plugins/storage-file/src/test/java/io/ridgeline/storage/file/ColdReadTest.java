@@ -45,6 +45,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ColdReadTest {
     private static final PartitionId PARTITION = new PartitionId(0);
     private static final StreamKey STREAM = new StreamKey("s50", "s50");
+
+    /// Has more entries than are requested together, in several segments.
+    private static final StreamKey LONG_STREAM = new StreamKey("long", "long");
+
     private static final int STREAMS = 100;
     private static final int VERSIONS = 15;
     private static final int DATA_BYTES = 2_000;
@@ -55,6 +59,7 @@ class ColdReadTest {
     private final List<Entry> stream = new ArrayList<>();
     private final boolean isPacked;
     private final String segment;
+    private final LogReader simulated;
 
     @TempDir private Path folder;
 
@@ -63,12 +68,15 @@ class ColdReadTest {
         LogBucket bucket = open(written).bucket(0, Set.of());
         bucket.allowFormatsOf(7);
         for (int i = 0; i < 3 * SEGMENT_BYTES / DATA_BYTES; i++) {
-            append(bucket, i < STREAMS * VERSIONS ? "s" + i % STREAMS : "later");
+            append(
+                    bucket,
+                    i < STREAMS * VERSIONS ? "s" + i % STREAMS : i % 30 == 0 ? "long" : "other");
             if (i % 100 == 0) {
                 maintain(bucket, Duration.ofSeconds(1));
             }
         }
         maintain(bucket, Duration.ofDays(1));
+        simulated = bucket.open(PARTITION).reader();
         segment =
                 written.paths().stream()
                         .filter(path -> path.contains("segment-"))
@@ -165,9 +173,43 @@ class ColdReadTest {
         }
     }
 
-    /// The read ends at the first entry, so only a prefetch can have loaded the others.
     @Test
-    void allEntriesAreRequestedBeforeTheFirstIsRead() throws IOException, InterruptedException {
+    void pagesAreTheSameAsWithoutPrefetching() throws IOException, InterruptedException {
+        try (CachedPages _ = copyToRealDisk();
+                FileStorage storage = open(new RealDisk(folder))) {
+            LogReader cold = storage.bucket(0, Set.of()).open(PARTITION).reader();
+            for (int round = 0; round < 300; round++) {
+                long version = random.nextInt(160);
+                Direction direction = round % 2 == 0 ? Direction.FORWARD : Direction.BACKWARD;
+                long lastIndex = random.nextInt(10_000);
+                int bytesMax = 1 << random.nextInt(10, 21);
+                PageCacheMisses.onMiss();
+
+                assertThat(
+                                TestEntries.bytes(
+                                        cold.stream(
+                                                LONG_STREAM,
+                                                version,
+                                                direction,
+                                                lastIndex,
+                                                bytesMax)))
+                        .as("round %d", round)
+                        .isEqualTo(
+                                TestEntries.bytes(
+                                        simulated.stream(
+                                                LONG_STREAM,
+                                                version,
+                                                direction,
+                                                lastIndex,
+                                                bytesMax)));
+            }
+        }
+    }
+
+    /// The read ends at the first entry. In a packed segment, only a prefetch can then have loaded
+    /// the others.
+    @Test
+    void allEntriesAreRequestedBeforeTheFirstIsDecoded() throws IOException, InterruptedException {
         written.flip(segment, offsetOf(stream.getFirst()), 1);
 
         try (CachedPages cached = copyToRealDisk();

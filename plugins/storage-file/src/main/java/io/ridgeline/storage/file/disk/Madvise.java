@@ -9,8 +9,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 import org.jspecify.annotations.Nullable;
 
-/// The system call `madvise`. It does nothing where the JVM cannot or may not make it. A native
-/// executable must not use this class. Thread-safe.
+/// The system call `madvise`. A native executable must not use this class. Thread-safe.
 final class Madvise {
     /// The same on Linux, macOS and the BSDs.
     private static final int MADV_WILLNEED = 3;
@@ -36,9 +35,13 @@ final class Madvise {
                             FunctionDescriptor.of(JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_INT)),
                     (int) pageBytes.invokeExact());
         } catch (Throwable _) {
-            // Readers then wait for one page after the other.
+            // The system has no such function, or the JVM denies native access.
             return null;
         }
+    }
+
+    static boolean isAvailable() {
+        return CALL != null;
     }
 
     /// Has the kernel start to read a part of a mapped file, which must stay mapped during the

@@ -1,7 +1,5 @@
 package io.ridgeline.storage.file.disk;
 
-import java.util.concurrent.atomic.AtomicLong;
-
 /// Keeps track of the lookups that wait for the disk. All files share the page cache, and so this
 /// state. Thread-safe; updates that race may be lost, which only costs time.
 public final class PageCacheMisses {
@@ -15,7 +13,7 @@ public final class PageCacheMisses {
 
     private static final int SLOWNESS_MAX = 4 * SLOW_READ_WEIGHT;
 
-    private static final AtomicLong COUNT = new AtomicLong();
+    private static volatile boolean hasMissed;
 
     /// The samples that are still needed.
     private static volatile int doubt = SAMPLES_TO_TRUST;
@@ -31,18 +29,18 @@ public final class PageCacheMisses {
 
     /// {@return whether a lookup has lately waited for the disk}
     public static boolean areRecent() {
-        return !isCacheTrusted() && count() > 0;
+        return !isCacheTrusted() && hasMissed;
     }
 
-    /// {@return a number that rises whenever a lookup of any thread waits for the disk}
-    public static long count() {
-        return COUNT.get();
+    /// {@return whether a small read that took some time has probably waited for the disk}
+    public static boolean isSlow(long nanos) {
+        return nanos >= SLOW_READ_NANOS;
     }
 
     /// Notes that a lookup has waited for the disk.
     public static void onMiss() {
         doubt = SAMPLES_TO_TRUST;
-        COUNT.incrementAndGet();
+        hasMissed = true;
     }
 
     /// Notes that a sample of the lookups has found its pages.
@@ -56,7 +54,7 @@ public final class PageCacheMisses {
     /// Notes the time of a small read from a file that is not mapped. A thread may just have been
     /// preempted, so slow reads count as misses only while they are frequent.
     public static void onUnmappedRead(long nanos) {
-        boolean isSlow = nanos >= SLOW_READ_NANOS;
+        boolean isSlow = isSlow(nanos);
         int before = slowness;
         int after = Math.clamp(before + (isSlow ? SLOW_READ_WEIGHT : -1L), 0, SLOWNESS_MAX);
         if (after != before) {

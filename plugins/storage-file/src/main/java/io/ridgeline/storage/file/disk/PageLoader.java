@@ -18,7 +18,6 @@ public final class PageLoader {
     private static final int SCAN_AFTER_MISSES = 3;
 
     private final MemorySegment file;
-    private volatile long loadedStart = Long.MAX_VALUE;
     private volatile long loadedEnd = -1;
     private volatile int adjacentMisses;
 
@@ -33,23 +32,17 @@ public final class PageLoader {
         boolean isSample = isSample();
         if ((isSample || !PageCacheMisses.isCacheTrusted())
                 && isMissing(offset, length, isSample)) {
-            toRead(offset, length).load();
+            loadMissing(offset, length);
         }
     }
 
-    /// Does the same, but does not wait for the pages.
+    /// Starts to read exactly the pages of a range, and does not wait for them. Call it only while
+    /// that [is worthwhile][Prefetcher#isWorthwhile].
     public void request(long offset, int length) {
-        // Pages that are on their way would count as missing again, and so as a scan.
-        if (!file.isMapped()
-                || (offset >= loadedStart
-                        && (offset + length - 1) / PAGE_BYTES <= (loadedEnd - 1) / PAGE_BYTES)) {
-            return;
-        }
-        // A JVM requests a page as cheaply as it asks for it.
+        // On a JVM, a request costs no more than asking whether the pages are in memory.
         boolean isSample = isSample();
-        boolean asks = isSample || Mapping.NATIVE || isAdjacent(offset);
-        if (!asks || isMissing(offset, length, isSample)) {
-            Prefetcher.request(toRead(offset, length));
+        if (!(isSample || Mapping.NATIVE) || isMissing(offset, length, isSample)) {
+            Prefetcher.request(file.asSlice(offset, length));
         }
     }
 
@@ -70,13 +63,8 @@ public final class PageLoader {
         return isMissing;
     }
 
-    private boolean isAdjacent(long offset) {
-        return Math.abs(offset - loadedEnd) <= 2 * PAGE_BYTES;
-    }
-
-    /// {@return a range, and more if it continues a scan}
-    private MemorySegment toRead(long offset, int length) {
-        int misses = isAdjacent(offset) ? adjacentMisses + 1 : 0;
+    private void loadMissing(long offset, int length) {
+        int misses = Math.abs(offset - loadedEnd) <= 2 * PAGE_BYTES ? adjacentMisses + 1 : 0;
         long ahead =
                 misses < SCAN_AFTER_MISSES
                         ? 0
@@ -85,8 +73,7 @@ public final class PageLoader {
                                 READ_AHEAD_BYTES_MAX);
         long end = Math.min(offset + length + ahead, file.byteSize());
         adjacentMisses = misses;
-        loadedStart = offset;
         loadedEnd = end;
-        return file.asSlice(offset, end - offset);
+        file.asSlice(offset, end - offset).load();
     }
 }

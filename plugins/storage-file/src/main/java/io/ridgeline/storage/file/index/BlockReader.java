@@ -233,7 +233,8 @@ final class BlockReader implements AutoCloseable {
 
     /// {@return a block after its [#prefetch(long)]}
     Block prefetchedBlock(long number) {
-        return access(() -> readBlock(number, true));
+        // Natively, the request may still be waiting for a thread.
+        return access(() -> readBlock(number, !Mapping.NATIVE));
     }
 
     /// Starts to read the block that covers a row.
@@ -271,10 +272,10 @@ final class BlockReader implements AutoCloseable {
                 Math.min(next, directory) - at, HEADER_BYTES, HEADER_BYTES + CONTENT_BYTES_MAX);
     }
 
-    private Block readBlock(long number, boolean isPrefetched) {
+    private Block readBlock(long number, boolean isRequested) {
         long entry = directory + number * DIRECTORY_ENTRY_BYTES;
         long at = offsetOf(number);
-        if (!isPrefetched) {
+        if (!isRequested) {
             pages.load(at, extentOf(number, at));
         }
         int length = bytes.get(INT, at + 4);

@@ -525,14 +525,16 @@ public final class PartitionIndex {
 
     // For searches.
 
-    /// Finds the entries of postings, which lie anywhere in the log, until the result is full.
+    /// Finds the entries of postings, which lie anywhere in the log, until the result is full, or
+    /// has as many as should be requested from the disk together.
     ///
     /// @param first the first posting to use
     /// @param lastIndex later entries are omitted
     /// @return the first posting that was not used
     public int findPosted(Postings postings, int first, long lastIndex, EntryLocations found) {
         int next = first;
-        while (next < postings.count() && found.hasRoom()) {
+        boolean isBatchFull = false;
+        while (next < postings.count() && found.hasRoom() && !isBatchFull) {
             long firstInMemory;
             SortedRunSet runs;
             synchronized (lock) {
@@ -553,6 +555,7 @@ public final class PartitionIndex {
                 int prefetchedEnd =
                         runs.prefetch(logId, postings::index, next, postings.count(), found);
                 boolean isPrefetched = prefetchedEnd > next;
+                isBatchFull = prefetchedEnd - next == SortedRunSet.PREFETCH_ENTRIES_MAX;
                 for (;
                         next < (isPrefetched ? prefetchedEnd : postings.count())
                                 && found.hasRoom()

@@ -1,6 +1,7 @@
 package io.ridgeline.storage.file.index;
 
 import io.ridgeline.storage.file.disk.Disk;
+import io.ridgeline.storage.file.disk.Prefetcher;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -101,6 +102,10 @@ public final class SortedRun {
 
     PostingTable postings(PostingKind kind) {
         return Objects.requireNonNull(postings.get(kind));
+    }
+
+    boolean isWorthPrefetching() {
+        return Prefetcher.isWorthwhile(disk);
     }
 
     /// {@return the number of the run in its bucket}

@@ -1,6 +1,5 @@
 package io.ridgeline.storage.file.index;
 
-import io.ridgeline.storage.file.disk.PageCacheMisses;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntToLongFunction;
@@ -9,6 +8,12 @@ import org.jspecify.annotations.Nullable;
 /// A snapshot of a bucket's sorted runs, oldest entries first. Its runs stay open until all holders
 /// have closed it.
 final class SortedRunSet implements AutoCloseable {
+    /// The most entries that are requested from the disk together.
+    static final int PREFETCH_ENTRIES_MAX = 64;
+
+    /// Entries at a lower mean distance in their log share blocks, and are better read ahead.
+    private static final int SCATTERED_DISTANCE_MIN = 16;
+
     private final List<SortedRun> runs;
     private final AtomicInteger holders = new AtomicInteger(1);
 
@@ -70,14 +75,18 @@ final class SortedRunSet implements AutoCloseable {
         }
     }
 
-    /// Starts to read the locations of some entries of a log, as many as a result probably has room
-    /// for, while lookups miss the page cache.
+    /// Starts to read the locations of scattered entries of a log, as many as a result probably has
+    /// room for, while lookups miss the page cache.
     ///
     /// @param indexes has the log indexes of the entries, from `first` to before `end`
     /// @return the end of those that it has requested
     int prefetch(int logId, IntToLongFunction indexes, int first, int end, EntryLocations found) {
-        int count = Math.min(end - first, found.expectedRoom());
-        if (count <= 1 || !PageCacheMisses.areRecent()) {
+        int count = Math.min(Math.min(end - first, PREFETCH_ENTRIES_MAX), found.expectedRoom());
+        if (count <= 1
+                || runs.isEmpty()
+                || !runs.getFirst().isWorthPrefetching()
+                || Math.abs(indexes.applyAsLong(first + count - 1) - indexes.applyAsLong(first))
+                        < (count - 1L) * SCATTERED_DISTANCE_MIN) {
             return first;
         }
         for (int i = first; i < first + count; i++) {
@@ -130,7 +139,7 @@ final class SortedRunSet implements AutoCloseable {
     /// ones up to it.
     void find(
             PostingKind kind, long key, long version, boolean ascending, int max, Postings found) {
-        if (runs.size() > 1 && PageCacheMisses.areRecent()) {
+        if (runs.size() > 1 && runs.getFirst().isWorthPrefetching()) {
             for (SortedRun run : runs) {
                 run.postings(kind).prefetch(key, ascending ? version + 1 : version);
             }

@@ -124,6 +124,11 @@ public final class CompactedFile implements DiskFile {
         return count;
     }
 
+    /// {@return the position in the stored file of the block that has an original offset}
+    public long blockPosition(int offset) {
+        return directory.getInt(offset / BLOCK_BYTES * ROW_BYTES);
+    }
+
     /// Fills an array of zeros with the bytes of a block from an offset on.
     private void readBlock(ByteSource source, int block, int from, byte[] part) throws IOException {
         long at = directory.getInt(block * ROW_BYTES);
