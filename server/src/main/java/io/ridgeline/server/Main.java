@@ -13,6 +13,7 @@ import io.ridgeline.runtime.provider.ProviderKind;
 import io.ridgeline.runtime.repair.StorageVerification;
 import io.ridgeline.server.command.Arguments;
 import io.ridgeline.server.command.CommandError;
+import io.ridgeline.server.command.ListenPorts;
 import io.ridgeline.server.command.UsageException;
 import io.ridgeline.server.dev.DevCommand;
 import io.ridgeline.server.setup.ClusterCommand;

@@ -2,6 +2,7 @@ package io.ridgeline.server.dev;
 
 import io.ridgeline.runtime.config.NodeConfiguration;
 import io.ridgeline.runtime.provider.ProviderKind;
+import io.ridgeline.server.command.ListenPorts;
 import io.ridgeline.server.setup.DevCertificate;
 import io.ridgeline.spi.config.ConfigurationException;
 import io.ridgeline.spi.transport.TransportIdentity;
@@ -10,13 +11,14 @@ import io.smallrye.config.PropertiesConfigSource;
 import io.smallrye.config.SmallRyeConfigBuilder;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -102,17 +104,12 @@ record DevCluster(DevArguments arguments, Path folder) {
     }
 
     private static List<Integer> freePorts(int count) throws IOException {
-        List<ServerSocket> sockets = new ArrayList<>();
-        try {
-            while (sockets.size() < count) {
-                sockets.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-            }
-            return sockets.stream().map(ServerSocket::getLocalPort).toList();
-        } finally {
-            for (ServerSocket socket : sockets) {
-                socket.close();
-            }
+        String host = InetAddress.getLoopbackAddress().getHostAddress();
+        Set<Integer> ports = new LinkedHashSet<>();
+        while (ports.size() < count) {
+            ports.add(ListenPorts.reserve(host, 0, "--base-port"));
         }
+        return List.copyOf(ports);
     }
 
     /// All identities must exist before the first node starts, since they are part of the

@@ -1,4 +1,4 @@
-package io.ridgeline.server;
+package io.ridgeline.server.command;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

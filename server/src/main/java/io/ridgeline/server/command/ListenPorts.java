@@ -1,4 +1,4 @@
-package io.ridgeline.server;
+package io.ridgeline.server.command;
 
 import java.io.IOException;
 import java.net.BindException;
@@ -10,7 +10,7 @@ import java.util.List;
 
 /// Checks and chooses the ports of a node before it starts. The gRPC server neither reports a port
 /// that it has chosen, nor fails if its port is in use. Not thread-safe.
-final class ListenPorts {
+public final class ListenPorts {
     /// Only Linux lets a server listen on a port to which another socket is bound.
     private static final boolean CAN_RESERVE = "Linux".equals(System.getProperty("os.name"));
 
@@ -22,7 +22,7 @@ final class ListenPorts {
     /// Checks that a port can be used.
     ///
     /// @param option the option that sets the port, for the error message
-    static void check(String host, int port, String option) throws BindException {
+    public static void check(String host, int port, String option) throws BindException {
         bind(host, port, option, false);
     }
 
@@ -30,7 +30,7 @@ final class ListenPorts {
     /// gives it to no other process during the start.
     ///
     /// @param port 0 to choose one
-    static int reserve(String host, int port, String option) throws BindException {
+    public static int reserve(String host, int port, String option) throws BindException {
         return bind(host, port, option, port == 0 && CAN_RESERVE);
     }
 
