@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -102,20 +103,22 @@ class ShardLoopTest {
         assertRunsInline(1, SMALL);
     }
 
+    /// The owner may wake up for maintenance between the two appends. If it finished the first one
+    /// by itself, the second would be alone and run inline, so the first waits for the second.
     @Test
     void appendsThatAnEventLoopReceivesTogetherShareASyncOfTheOwner() {
         fourSingleAppends();
-        int before = log.syncs.size();
         List<Runnable> later = new ArrayList<>();
+        AtomicBoolean areBothReceived = new AtomicBoolean();
 
+        loop.submitOrRunLater(
+                new Writing(log, 1, SMALL, () -> await().untilTrue(areBothReceived)), later::add);
         loop.submitOrRunLater(new Writing(log, 1, SMALL), later::add);
-        loop.submitOrRunLater(new Writing(log, 1, SMALL), later::add);
+        areBothReceived.set(true);
         later.forEach(Runnable::run);
 
-        await().until(() -> log.done == 6);
-        assertThat(log.syncs.subList(before, log.syncs.size()))
-                .isNotEmpty()
-                .doesNotContain(Thread.currentThread());
+        await().until(() -> log.done == 6 && log.syncs.size() > 4);
+        assertThat(log.syncs).hasSize(5).doesNotContain(Thread.currentThread());
     }
 
     /// Whether they are gathered depends on the timing, but none may be lost or overtaken.
