@@ -392,8 +392,7 @@ final class Bucket implements LogBucket {
 
     @Override
     public boolean isCold() {
-        // A simulated disk must not depend on the page cache of the process.
-        return folder.disk().hasThreads() && PageCacheMisses.areRecent();
+        return PageCacheMisses.areRecent(folder.disk());
     }
 
     @Override

@@ -6,12 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.NewEvent;
+import io.ridgeline.spi.event.Query;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.storage.Direction;
 import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.LogBucket;
 import io.ridgeline.spi.storage.LogReader;
 import io.ridgeline.spi.storage.PartitionLog;
+import io.ridgeline.spi.storage.Selection;
 import io.ridgeline.spi.tck.TestEntries;
 import io.ridgeline.storage.file.disk.CachedPages;
 import io.ridgeline.storage.file.disk.Disk;
@@ -102,7 +104,7 @@ class ColdReadTest {
                 new NewEvent(
                         TestEntries.id(log.state().nextSequence()),
                         name,
-                        "opened",
+                        name,
                         "",
                         0,
                         0,
@@ -203,6 +205,30 @@ class ColdReadTest {
                                                 lastIndex,
                                                 bytesMax)));
             }
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void selectionsAreTheSameAsWithoutPrefetching(Direction direction)
+            throws IOException, InterruptedException {
+        Selection selection =
+                new Selection(
+                        List.of(), new Query(List.of(new Query.Item(List.of("long"), List.of()))));
+        long sequence = direction == Direction.FORWARD ? 0 : Long.MAX_VALUE;
+        List<Entry> expected =
+                simulated.select(selection, sequence, direction, Long.MAX_VALUE, 1 << 20);
+        assertThat(expected).as("several batches of requests").hasSizeBetween(130, 170);
+
+        try (CachedPages _ = copyToRealDisk();
+                FileStorage storage = open(new RealDisk(folder))) {
+            LogReader cold = storage.bucket(0, Set.of()).open(PARTITION).reader();
+            PageCacheMisses.onMiss();
+
+            List<Entry> found =
+                    cold.select(selection, sequence, direction, Long.MAX_VALUE, 1 << 20);
+
+            assertThat(TestEntries.bytes(found)).isEqualTo(TestEntries.bytes(expected));
         }
     }
 

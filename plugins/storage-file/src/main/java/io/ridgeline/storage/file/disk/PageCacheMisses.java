@@ -28,8 +28,9 @@ public final class PageCacheMisses {
     }
 
     /// {@return whether a lookup has lately waited for the disk}
-    public static boolean areRecent() {
-        return !isCacheTrusted() && hasMissed;
+    public static boolean areRecent(Disk disk) {
+        // A simulated disk must not depend on the page cache of the process.
+        return disk.hasThreads() && !isCacheTrusted() && hasMissed;
     }
 
     /// {@return whether a small read that took some time has probably waited for the disk}

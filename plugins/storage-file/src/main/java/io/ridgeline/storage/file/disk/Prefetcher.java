@@ -39,10 +39,7 @@ public final class Prefetcher {
 
     /// {@return whether pages can be requested, and lookups have lately waited for the disk}
     public static boolean isWorthwhile(Disk disk) {
-        // A simulated disk must not depend on the page cache of the process.
-        return disk.hasThreads()
-                && PageCacheMisses.areRecent()
-                && (Mapping.NATIVE || Madvise.isAvailable());
+        return PageCacheMisses.areRecent(disk) && (Mapping.NATIVE || Madvise.isAvailable());
     }
 
     /// Requests a part of a mapped file.

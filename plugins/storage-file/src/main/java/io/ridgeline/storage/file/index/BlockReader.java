@@ -272,10 +272,10 @@ final class BlockReader implements AutoCloseable {
                 Math.min(next, directory) - at, HEADER_BYTES, HEADER_BYTES + CONTENT_BYTES_MAX);
     }
 
-    private Block readBlock(long number, boolean isRequested) {
+    private Block readBlock(long number, boolean isPrefetched) {
         long entry = directory + number * DIRECTORY_ENTRY_BYTES;
         long at = offsetOf(number);
-        if (!isRequested) {
+        if (!isPrefetched) {
             pages.load(at, extentOf(number, at));
         }
         int length = bytes.get(INT, at + 4);

@@ -108,8 +108,8 @@ final class EntryTable implements AutoCloseable {
     ///
     /// @return false if the entry is not in this table
     boolean locate(int logId, long index, boolean isPrefetched, EntryLocations found) {
-        int place = Arrays.binarySearch(logIds, logId);
-        if (place < 0 || !rangesInOrder[place].contains(index)) {
+        int place = placeWith(logId, index);
+        if (place < 0) {
             return false;
         }
         ByteBuffer block = read(place, index, isPrefetched).bytes();
@@ -140,11 +140,20 @@ final class EntryTable implements AutoCloseable {
 
     /// Starts to read the block with an entry, if it is in this table.
     void prefetch(int logId, long index) {
-        int place = Arrays.binarySearch(logIds, logId);
-        if (place >= 0 && rangesInOrder[place].contains(index)) {
-            blocks.prefetch(
-                    firstBlocks[place] + (index - rangesInOrder[place].firstIndex) / blockRows);
+        int place = placeWith(logId, index);
+        if (place >= 0) {
+            blocks.prefetch(blockNumber(place, index));
         }
+    }
+
+    /// {@return the position of a log; negative unless this table has its entry at an index}
+    private int placeWith(int logId, long index) {
+        int place = Arrays.binarySearch(logIds, logId);
+        return place >= 0 && rangesInOrder[place].contains(index) ? place : -1;
+    }
+
+    private long blockNumber(int place, long index) {
+        return firstBlocks[place] + (index - rangesInOrder[place].firstIndex) / blockRows;
     }
 
     private BlockReader.Block find(int logId, long index) {
@@ -154,7 +163,7 @@ final class EntryTable implements AutoCloseable {
     /// {@return the block with an entry of the log at a position}
     private BlockReader.Block read(int place, long index, boolean isPrefetched) {
         long distance = index - rangesInOrder[place].firstIndex;
-        long number = firstBlocks[place] + distance / blockRows;
+        long number = blockNumber(place, index);
         if (number >= blocks.blockCount()) {
             throw blocks.damaged("directory");
         }

@@ -603,9 +603,10 @@ public final class PartitionIndex {
                 }
             }
             try (SortedRunSet runs = bucket.acquireRuns()) {
-                runs.prefetch(logId, i -> indexes[i], next, indexes.length, found);
+                int end = runs.prefetch(logId, i -> indexes[i], next, indexes.length, found);
+                int batchEnd = end > next ? end : indexes.length;
                 SortedRunSet.Cursor cursor = runs.cursor(logId);
-                while (next < indexes.length
+                while (next < batchEnd
                         && found.hasRoom()
                         && events < SearchPlan.EXAMINED_MAX
                         && cursor.seek(indexes[next])) {
