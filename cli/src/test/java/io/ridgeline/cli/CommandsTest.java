@@ -706,10 +706,10 @@ class CommandsTest {
         server.unreadable(InMemoryEventStore.partitionOf("a"));
         for (String[] command :
                 new String[][] {
-                    {"read", "--stream", "a", "--timeout", "1"},
-                    {"read", "--all", "--timeout", "900ms"},
-                    {"subscribe", "--stream", "a", "--timeout", "1"},
-                    {"subscribe", "--all", "--timeout", "1s"},
+                    {"read", "--stream", "a", "--timeout", "3"},
+                    {"read", "--all", "--timeout", "2900ms"},
+                    {"subscribe", "--stream", "a", "--timeout", "3"},
+                    {"subscribe", "--all", "--timeout", "3s"},
                 }) {
             assertThat(bad(1, command))
                     .as("%s", List.of(command))

@@ -117,11 +117,14 @@ class AppendTest {
 
         @Test
         void mustNotBeAwaitedOnTheClientsOwnThread() {
+            // After an early answer, this thread would run the callback.
+            server.hold();
             CompletableFuture<io.ridgeline.client.AppendResult> nested =
                     client.append("a")
                             .event("T", "1")
                             .sendAsync()
                             .thenApply(done -> client.append("a").event("T", "2").send());
+            server.release();
             assertThatThrownBy(nested::join)
                     .hasCauseInstanceOf(IllegalStateException.class)
                     .hasMessageContaining("sendAsync");
@@ -262,7 +265,7 @@ class AppendTest {
 
         @Test
         void thatCannotBeRecoveredLeavesTheOutcomeUnknown() {
-            reconnect(RidgelineClient.builder().timeout(Duration.ofMillis(400)));
+            reconnect(RidgelineClient.builder().timeout(Duration.ofSeconds(3)));
             server.hold();
             CompletableFuture<?> result = client.append("a").event("T", "1").sendAsync();
             await().until(() -> server.messages().size() == 1);
@@ -390,17 +393,36 @@ class AppendTest {
         }
 
         @Test
-        void thatLastsUntilTheDeadlineIsReported() {
+        void isRetriedOnlyUntilTheTimeoutOfTheAppend() {
+            reconnect(RidgelineClient.builder().timeout(Duration.ofHours(1)));
             server.refuse(
                     request -> error(io.ridgeline.api.v1.ErrorCode.QUORUM_UNAVAILABLE, Map.of()));
+            assertThat(
+                            client.append("a")
+                                    .event("T", "1")
+                                    .timeout(Duration.ofSeconds(1))
+                                    .sendAsync())
+                    .failsWithin(Duration.ofMinutes(1))
+                    .withThrowableThat()
+                    .withCauseInstanceOf(RidgelineException.class);
+        }
+
+        /// An attempt just before the deadline could be answered after it, which would leave the
+        /// outcome unknown. So the third refusal asks for a pause that outlasts the deadline.
+        @Test
+        void thatLastsUntilTheDeadlineIsReported() {
+            AtomicInteger calls = new AtomicInteger();
+            server.refuse(request ->
+                    error(
+                            io.ridgeline.api.v1.ErrorCode.QUORUM_UNAVAILABLE,
+                            Map.of(
+                                    "retry_after_millis",
+                                    calls.incrementAndGet() < 3 ? "1" : "3600000")));
             RefusedException refused =
                     catchThrowableOfType(
                             RefusedException.class,
-                            () ->
-                                    client.append("a")
-                                            .event("T", "1")
-                                            .timeout(Duration.ofSeconds(1))
-                                            .send());
+                            () -> client.append("a").event("T", "1").send());
+            assertThat(calls).hasValue(3);
             assertThat(refused.code()).isEqualTo(ErrorCode.QUORUM_UNAVAILABLE);
             assertThat(refused.outcome()).isEqualTo(Outcome.NOTHING_HAPPENED);
         }

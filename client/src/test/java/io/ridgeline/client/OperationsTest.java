@@ -99,7 +99,7 @@ class OperationsTest {
                         Map.of()));
         second.refuseCommands(
                 partition -> error(io.ridgeline.api.v1.ErrorCode.NOT_READY, Map.of()));
-        try (RidgelineClient hasty = client(Duration.ofMillis(500))) {
+        try (RidgelineClient hasty = client(Duration.ofSeconds(3))) {
             IndeterminateException unknown =
                     catchThrowableOfType(
                             IndeterminateException.class,

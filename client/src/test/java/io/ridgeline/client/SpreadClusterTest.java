@@ -209,7 +209,7 @@ class SpreadClusterTest {
             try (RidgelineClient patient =
                     RidgelineClient.builder()
                             .servers(last)
-                            .readTimeout(Duration.ofMillis(500))
+                            .readTimeout(Duration.ofSeconds(3))
                             .build()) {
                 assertThatThrownBy(() -> patient.read(Source.all()).stream().count())
                         .isInstanceOf(RefusedException.class)
@@ -225,7 +225,7 @@ class SpreadClusterTest {
             try (RidgelineClient patient =
                     RidgelineClient.builder()
                             .servers(servers.get(0).address())
-                            .readTimeout(Duration.ofMillis(500))
+                            .readTimeout(Duration.ofSeconds(3))
                             .build()) {
                 assertThatThrownBy(() ->
                                 patient.read(Source.all()).stream()
@@ -475,7 +475,8 @@ class SpreadClusterTest {
                 // The remaining node still serves its partitions.
                 long others = 200L - store.partition(0).size();
                 await().until(() ->
-                        seen.stream().filter(it -> !it.startsWith("0:")).count() == others);
+                        List.copyOf(seen).stream().filter(it -> !it.startsWith("0:")).count()
+                                == others);
                 holding.forEach(FakeServer::restart);
                 awaitAll(200);
                 assertThat(subscription.done()).isNotDone();

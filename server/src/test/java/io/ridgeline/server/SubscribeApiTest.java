@@ -211,7 +211,8 @@ class SubscribeApiTest {
                             : frame.getFrameCase().name());
             frame = frames.next();
         }
-        assertThat(kinds).containsExactly("4", "CHECKPOINT", "4", "CHECKPOINT", "2");
+        // The node's timer can add a checkpoint after the last events.
+        assertThat(String.join(" ", kinds)).matches("4 CHECKPOINT 4 CHECKPOINT 2( CHECKPOINT)?");
     }
 
     @Test

@@ -352,13 +352,16 @@ public final class FakeServer implements AutoCloseable {
         restart();
     }
 
-    /// Stops the server and breaks its connections.
+    /// Stops the server, breaks its connections, and drops the delayed answers.
     public void stop() {
         server.shutdownNow();
         try {
             server.awaitTermination(5, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+        }
+        synchronized (this) {
+            held.clear();
         }
     }
 

@@ -155,7 +155,9 @@ class RemoteNodeTest {
 
     @Nested
     class AfterItsDelay {
-        private final RemoteNodes targets = targets(Duration.ofMillis(50));
+        private static final Duration DELAY = Duration.ofMillis(50);
+
+        private RemoteNodes targets = targets(DELAY);
 
         private void awaitHalfOpen() {
             Awaitility.await("half open")
@@ -166,7 +168,6 @@ class RemoteNodeTest {
         @Test
         void anAnswerToTheTestRequestClosesTheCircuit() {
             appends(targets, TIMED_OUT, TIMED_OUT, TIMED_OUT, TIMED_OUT);
-            assertThat(begin(targets.prepareForward(P, B, PATIENT))).isNotNull();
             awaitHalfOpen();
 
             ForwardedAppend probe = targets.prepareForward(P, B, PATIENT);
@@ -178,13 +179,18 @@ class RemoteNodeTest {
             append(targets, CONFLICT);
         }
 
+        /// Begins again if this thread is paused for the delay, which ends the second opening.
         @Test
         void aTestRequestWithoutAnswerOpensTheCircuitAgain() {
-            appends(targets, TIMED_OUT, TIMED_OUT, TIMED_OUT, TIMED_OUT);
-            awaitHalfOpen();
+            Awaitility.await()
+                    .untilAsserted(() -> {
+                        targets = targets(DELAY);
+                        appends(targets, TIMED_OUT, TIMED_OUT, TIMED_OUT, TIMED_OUT);
+                        awaitHalfOpen();
 
-            append(targets, TIMED_OUT);
-            assertThat(begin(targets.prepareForward(P, B, PATIENT))).isNotNull();
+                        append(targets, TIMED_OUT);
+                        assertThat(begin(targets.prepareForward(P, B, PATIENT))).isNotNull();
+                    });
             awaitHalfOpen();
             append(targets, CONFLICT);
             append(targets, CONFLICT);

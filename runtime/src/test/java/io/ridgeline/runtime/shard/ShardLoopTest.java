@@ -65,7 +65,7 @@ class ShardLoopTest {
     /// Repeats the write until it runs inline. If the test is paused during a sync, the disk looks
     /// slow, and the next write runs on the owner's thread.
     private void assertRunsInline(int appends, int bytes) {
-        await().pollDelay(Duration.ZERO).until(() -> write(appends, bytes));
+        await().pollInSameThread().pollDelay(Duration.ZERO).until(() -> write(appends, bytes));
     }
 
     @Test
@@ -254,7 +254,10 @@ class ShardLoopTest {
             enter();
             duringSync.run();
             try {
-                Thread.sleep(syncMillis);
+                // Even a sleep of no time yields the processor, and would look like a slow disk.
+                if (syncMillis > 0) {
+                    Thread.sleep(syncMillis);
+                }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }

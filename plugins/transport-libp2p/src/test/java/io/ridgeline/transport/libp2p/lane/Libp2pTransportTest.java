@@ -88,18 +88,24 @@ class Libp2pTransportTest {
 
     @Nested
     class Lanes {
+        /// Tries again if a pause lets the large message arrive first. With a shared queue, it
+        /// always would.
         @Test
         void lanesDoNotWaitForEachOther() {
-            RecordingHandler atB = new RecordingHandler();
+            // A handler that may not block is called in the order of arrival.
+            RecordingHandler atB = new RecordingHandler(false, Integer.MAX_VALUE);
             startBoth(new RecordingHandler(), atB);
 
-            assertThat(a.send(B, Lane.BULK, message(1, a.messageBytesMax()))).isTrue();
-            a.flush();
-            assertThat(a.send(B, Lane.CONTROL, message(2, 4))).isTrue();
-            a.flush();
+            await().untilAsserted(() -> {
+                atB.messages.clear();
+                assertThat(a.send(B, Lane.BULK, message(1, a.messageBytesMax()))).isTrue();
+                a.flush();
+                assertThat(a.send(B, Lane.CONTROL, message(2, 4))).isTrue();
+                a.flush();
 
-            await().until(() -> atB.messages.size() == 2);
-            assertThat(atB.messages.getFirst().number()).isEqualTo(2);
+                await().until(() -> atB.messages.size() == 2);
+                assertThat(atB.messages.getFirst().number()).isEqualTo(2);
+            });
             assertThat(atB.messages.getLast().bytes()).isEqualTo(a.messageBytesMax());
         }
 

@@ -200,7 +200,12 @@ class AuthenticatedPeerAbuseTest {
 
     @Test
     void anUnansweredPingClosesTheConnection() throws Exception {
-        try (TestHost impatient = new TestHost(_ -> true, Duration.ofMillis(500));
+        try (TestHost impatient =
+                        new TestHost(
+                                IdentityKey.generate(),
+                                _ -> true,
+                                Duration.ofSeconds(10),
+                                Duration.ofMillis(500));
                 RawPeer dead = new RawPeer(impatient.socket()).secure(IdentityKey.generate())) {
             assertThat(dead.isDisconnected()).isTrue();
             assertThat(impatient.closed).containsExactly("no answer to a ping in time");

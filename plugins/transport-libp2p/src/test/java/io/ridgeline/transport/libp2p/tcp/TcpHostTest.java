@@ -74,11 +74,14 @@ class TcpHostTest {
 
     @Test
     void concurrentDialsOfAPeerAreShared() {
-        try (TestHost c = new TestHost()) {
+        // Keeps the first handshake from ending before the second dial.
+        CompletableFuture<Boolean> isAllowed = new CompletableFuture<>();
+        try (TestHost c = new TestHost(_ -> isAllowed.join(), Duration.ofSeconds(10))) {
             CompletableFuture<P2pConnection> first =
                     c.host.connect(b.peerId(), List.of(b.address()));
             CompletableFuture<P2pConnection> second =
                     c.host.connect(b.peerId(), List.of(b.address()));
+            isAllowed.complete(true);
 
             assertThat(second).isSameAs(first);
             first.orTimeout(10, TimeUnit.SECONDS).join();

@@ -36,6 +36,15 @@ public final class TestHost implements AutoCloseable, ConnectionListener {
     }
 
     TestHost(IdentityKey identity, Predicate<PeerId> allowed, Duration patience) {
+        this(identity, allowed, patience, patience);
+    }
+
+    /// @param keepAlive the time between pings, and for their answers
+    TestHost(
+            IdentityKey identity,
+            Predicate<PeerId> allowed,
+            Duration patience,
+            Duration keepAlive) {
         HostOptions defaults =
                 HostOptions.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
         host =
@@ -47,8 +56,8 @@ public final class TestHost implements AutoCloseable, ConnectionListener {
                                 patience,
                                 patience,
                                 patience.dividedBy(2),
-                                patience,
-                                patience,
+                                keepAlive,
+                                keepAlive,
                                 40,
                                 16,
                                 12,

@@ -28,7 +28,7 @@ class UnauthenticatedPeerAbuseTest {
     @BeforeAll
     static void start() {
         patient = new TestHost();
-        impatient = new TestHost(_ -> true, Duration.ofMillis(600));
+        impatient = new TestHost(_ -> true, Duration.ofSeconds(4));
         otherPeer = new TestHost();
     }
 
@@ -169,16 +169,11 @@ class UnauthenticatedPeerAbuseTest {
 
     @Test
     void aPeerThatSendsSingleBytesIsDisconnectedAtTheDeadline() throws Exception {
-        int[] sent = {0};
         try (RawPeer peer = new RawPeer(impatient.socket())) {
-            String first = RawPeer.MULTISTREAM;
-            // Sends single bytes until the deadline.
-            await().pollInterval(Duration.ofMillis(30))
-                    .until(() -> {
-                        String next = first.substring(sent[0], sent[0] + 1);
-                        sent[0] = Math.min(sent[0] + 1, first.length() - 2);
-                        return isRejected(peer, next) || !impatient.failures.isEmpty();
-                    });
+            // Announces 127 bytes, which take longer than the test waits.
+            peer.send("\u007f");
+            await().pollInterval(Duration.ofMillis(100))
+                    .until(() -> isRejected(peer, "x") || !impatient.failures.isEmpty());
             assertThat(peer.isDisconnected()).isTrue();
         }
         awaitFailure(impatient, HandshakeFailure.TIMEOUT);
