@@ -195,22 +195,22 @@ final class AgedTable {
     }
 
     private void measureCold(long bytesPerEvent) throws IOException {
-        Load cold;
-        Load next;
+        ColdLoads loads;
+        long theirBytes;
+        try (PostgreSql postgres = new PostgreSql(folder, false, 0)) {
+            int streams = store.streams();
+            theirBytes =
+                    postgres.fillAged(
+                            streams, STREAM_EVENTS, AgedStore.json(new Random(), streams - 1));
+            loads = ColdLoads.measure(root, folder, store, postgres);
+        }
+        double replayed;
         double startSeconds;
         PageCache.drop(store.data());
         long began = System.nanoTime();
         try (RidgelineCluster node = RidgelineCluster.trained(root, folder, 1, 0);
                 RidgelineClient client = node.connect()) {
             startSeconds = (System.nanoTime() - began) / 1e9;
-            Load.measure(client, random, WARM_UP_STREAMS, WARM_LOADS);
-            cold = Load.measure(client, random, store.streams(), LOADS);
-            next = Load.measure(client, random, store.streams(), LOADS);
-        }
-        double replayed;
-        PageCache.drop(store.data());
-        try (RidgelineCluster node = RidgelineCluster.trained(root, folder, 1, 0);
-                RidgelineClient client = node.connect()) {
             long before = PageCache.bytesRead();
             count(client, Source.all());
             replayed = (double) (PageCache.bytesRead() - before) / store.bytes();
@@ -220,36 +220,19 @@ final class AgedTable {
         try (RidgelineCluster node = RidgelineCluster.trained(root, folder, 1, 0)) {
             appends = ColdAppends.measure(node, store.streams());
         }
-        try (PostgreSql postgres = new PostgreSql(folder, false, 0)) {
-            int streams = store.streams();
-            long theirBytes =
-                    postgres.fillAged(
-                            streams, STREAM_EVENTS, AgedStore.json(new Random(), streams - 1));
-            Load theirs = postgres.loadCold(streams, LOADS);
-            Load theirNext = postgres.load(streams, LOADS);
-            row("| %d million events, packed and not cached | Ridgeline | PostgreSQL |", millions);
-            row("| --- | --- | --- |");
-            row(
-                    "| read from disk to load a stream of %d events | %.2f MB | %.2f MB |",
-                    STREAM_EVENTS, cold.bytes / 1e6, theirs.bytes / 1e6);
-            row("| its time | %.1f ms | %.1f ms |", cold.micros / 1e3, theirs.micros / 1e3);
-            row(
-                    "| the same for the next %,d loads | %.2f MB, %.1f ms | %.2f MB, %.1f ms |",
-                    LOADS,
-                    next.bytes / 1e6,
-                    next.micros / 1e3,
-                    theirNext.bytes / 1e6,
-                    theirNext.micros / 1e3);
-            row(
-                    "| bytes on disk for an event | %d | %d |",
-                    bytesPerEvent, theirBytes / streams / STREAM_EVENTS);
-            row("| read from disk for a replay, to the size of the store | %.2f | |", replayed);
-            row("| appends to old streams per second | %,.0f | |", appends.perSecond());
-            row(
-                    "| an append to a cached stream meanwhile | %.1f ms | |",
-                    appends.bystanderMillis());
-            row("| time to start | %.1f s | |", startSeconds);
-        }
+        row(
+                "| %d million events, packed and not cached | Ridgeline | PostgreSQL | ratio of the times |",
+                millions);
+        row("| --- | --- | --- | --- |");
+        row("| loading a stream of %d events | %s |", STREAM_EVENTS, loads.first().cells());
+        row("| the same for the next %,d loads | %s |", LOADS, loads.next().cells());
+        row(
+                "| bytes on disk for an event | %d | %d | |",
+                bytesPerEvent, theirBytes / store.streams() / STREAM_EVENTS);
+        row("| read from disk for a replay, to the size of the store | %.2f | | |", replayed);
+        row("| appends to old streams per second | %,.0f | | |", appends.perSecond());
+        row("| an append to a cached stream meanwhile | %.1f ms | | |", appends.bystanderMillis());
+        row("| time to start | %.1f s | | |", startSeconds);
     }
 
     /// {@return the number of a stream's events, without those of [ColdAppends]}

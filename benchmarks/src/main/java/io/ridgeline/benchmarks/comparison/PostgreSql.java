@@ -177,16 +177,15 @@ final class PostgreSql implements Contender {
         return Long.parseLong(sql("select pg_total_relation_size('events')"));
     }
 
-    /// Restarts the server without anything in its caches, and loads random streams of [#fillAged].
-    AgedTable.Load loadCold(int streams, int loads) throws IOException {
+    /// Restarts the server without anything in its caches.
+    void restartCold() throws IOException {
         Path data = servers.removeFirst();
         asPostgres("pg_ctl", "-D", data.toString(), "-w", "-s", "-m", "fast", "stop");
         PageCache.drop(data);
         startServer(data, port);
-        return load(streams, loads);
     }
 
-    /// Loads random streams without emptying the caches first.
+    /// Loads random streams of [#fillAged].
     AgedTable.Load load(int streams, int loads) throws IOException {
         Path script =
                 Files.writeString(
