@@ -174,6 +174,8 @@ final class PostgreSql implements Contender {
                 "insert into events (id, stream, version, type, data) select gen_random_uuid(), 'order-' || s, v, 'ItemAdded', convert_to('%s', 'UTF8') from generate_series(0, %d) v, generate_series(0, %d) s order by v, s"
                         .formatted(data, events - 1, streams - 1));
         sql("vacuum analyze events");
+        // Otherwise the server would go on writing during the next measurement.
+        sql("checkpoint");
         return Long.parseLong(sql("select pg_total_relation_size('events')"));
     }
 
