@@ -36,24 +36,20 @@ record ColdLoads(Rounds first, Rounds next) {
         /// {@return the cells for Ridgeline, PostgreSQL, and the ratio of their times with its
         /// range} Each figure is a median.
         String cells() {
-            double[] ratios = sorted(Pair::ratio);
+            double[] ratios = pairs.stream().mapToDouble(Pair::ratio).sorted().toArray();
             return "%.2f MB, %.1f ms | %.2f MB, %.1f ms | %.2f (%.2f to %.2f)"
                     .formatted(
                             median(pair -> pair.ours.bytes()) / 1e6,
                             median(pair -> pair.ours.micros()) / 1e3,
                             median(pair -> pair.theirs.bytes()) / 1e6,
                             median(pair -> pair.theirs.micros()) / 1e3,
-                            median(Pair::ratio),
+                            Measurement.median(ratios),
                             ratios[0],
                             ratios[ratios.length - 1]);
         }
 
         private double median(ToDoubleFunction<Pair> figure) {
-            return Measurement.median(sorted(figure));
-        }
-
-        private double[] sorted(ToDoubleFunction<Pair> figure) {
-            return pairs.stream().mapToDouble(figure).sorted().toArray();
+            return Measurement.median(pairs.stream().mapToDouble(figure).toArray());
         }
     }
 
