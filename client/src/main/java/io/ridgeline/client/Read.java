@@ -396,9 +396,9 @@ public final class Read {
     private Position visible() {
         IntPredicate isRead = any -> true;
         if (source instanceof Source.OneStream one) {
-            isRead = feeds.nodes().map().mayHold(Slots.slotOf(one));
+            isRead = feeds.refresher().mayHold(Slots.slotOf(one));
         } else if (source instanceof Source.OneKey one) {
-            isRead = feeds.nodes().map().mayHold(Slots.slotOf(one.partitionKey()));
+            isRead = feeds.refresher().mayHold(Slots.slotOf(one.partitionKey()));
         } else if (source instanceof Source.OnePartition one) {
             isRead = each -> each == one.partition();
         }

@@ -283,6 +283,29 @@ class SplitTest {
     }
 
     @Test
+    void aClientThatOnlyReadsNamesOnlyThePartitionOfTheStream() {
+        holdEverythingOnTheFirstServer();
+        List<String> streams = IntStream.range(0, 4).mapToObj(this::streamIn).toList();
+        streams.forEach(stream -> client.append(stream).event("T", "{}").send());
+
+        try (RidgelineClient reader = RidgelineClient.connect(servers.get(0).address())) {
+            streams.forEach(
+                    stream -> assertThat(reader.read(Source.stream(stream)).stream()).hasSize(1));
+            await().atMost(PATIENCE)
+                    .untilAsserted(() -> {
+                        assertThat(reader.read(Source.stream(streams.get(2))).stream()).hasSize(1);
+                        assertThat(
+                                        servers.get(0)
+                                                .requiredPositions()
+                                                .get(servers.get(0).requiredPositions().size() - 1)
+                                                .getPartitionsList())
+                                .extracting(PartitionPosition::getPartition)
+                                .containsExactly(2);
+                    });
+        }
+    }
+
+    @Test
     void aSessionReadNamesItsWritesInAncestorsAndInUnknownPartitions() {
         holdEverythingOnTheFirstServer();
         String stream = streamIn(0);

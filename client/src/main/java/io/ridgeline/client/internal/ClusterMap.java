@@ -246,7 +246,7 @@ public final class ClusterMap {
 
     /// {@return a test for the partitions that may have events of a slot} These are its partition,
     /// the ancestors of that, and all that this map does not know.
-    public IntPredicate mayHold(int slot) {
+    IntPredicate mayHold(int slot) {
         Integer current = partitionOf(slot);
         if (current == null) {
             return any -> true;

@@ -3,9 +3,12 @@ package io.ridgeline.client.internal;
 import io.netty.channel.EventLoop;
 import io.ridgeline.api.v1.EventStoreGrpc;
 import io.ridgeline.api.v1.GetRoutingRequest;
+import io.ridgeline.api.v1.GetRoutingResponse;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps the [ClusterMap] up to date by asking servers. One request at a time. Thread-safe.
@@ -21,6 +24,11 @@ public final class ClusterMapRefresher implements AutoCloseable {
             CompletableFuture.completedFuture(ClusterMap.UNKNOWN);
     private long startedNanos = System.nanoTime() - PAUSE_NANOS;
     private boolean closed;
+
+    /// The partitions of the slots, for a client that has not needed the map. It names no nodes.
+    private volatile ClusterMap slots = ClusterMap.UNKNOWN;
+
+    private final AtomicBoolean hasAskedForSlots = new AtomicBoolean();
 
     public ClusterMapRefresher(EventLoop loop, Nodes nodes, UnaryCalls unaryCalls) {
         this.loop = loop;
@@ -40,17 +48,41 @@ public final class ClusterMapRefresher implements AutoCloseable {
         if (latest.isDone() && !closed) {
             startedNanos = System.nanoTime();
             latest =
-                    unaryCalls
-                            .call(
-                                    EventStoreGrpc.getGetRoutingMethod(),
-                                    GetRoutingRequest.getDefaultInstance(),
-                                    NodeSelector.any(nodes, false))
+                    requestRouting()
                             .thenApply(routing -> {
                                 nodes.learn(routing);
                                 return nodes.map();
                             });
         }
         return latest;
+    }
+
+    private CompletableFuture<GetRoutingResponse> requestRouting() {
+        return unaryCalls.call(
+                EventStoreGrpc.getGetRoutingMethod(),
+                GetRoutingRequest.getDefaultInstance(),
+                NodeSelector.any(nodes, false));
+    }
+
+    /// {@return a test for the partitions that may have events of a slot}
+    ///
+    /// Without a map, a read would carry the positions of all partitions that the client has seen.
+    /// So this asks once for the slots, but does not learn of other nodes, at which the reads would
+    /// then resume.
+    public IntPredicate mayHold(int slot) {
+        ClusterMap map = nodes.map();
+        if (map.hasPartitions()) {
+            return map.mayHold(slot);
+        }
+        if (!hasAskedForSlots.get()
+                && nodes.partitions().size() > 1
+                && !hasAskedForSlots.getAndSet(true)) {
+            var unused =
+                    requestRouting()
+                            .thenAccept(routing ->
+                                    slots = ClusterMap.UNKNOWN.with(routing, address -> null));
+        }
+        return slots.mayHold(slot);
     }
 
     /// Asks a server as [#refresh] does, unless the last request has only just begun.

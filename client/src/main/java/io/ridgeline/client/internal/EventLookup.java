@@ -85,7 +85,7 @@ public record EventLookup(
         return session.including(
                 partitionKey.isEmpty()
                         ? any -> true
-                        : nodes.map().mayHold(Slots.slotOf(partitionKey)),
+                        : refresher.mayHold(Slots.slotOf(partitionKey)),
                 Position.START);
     }
 
