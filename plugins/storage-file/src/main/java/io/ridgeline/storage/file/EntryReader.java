@@ -13,10 +13,10 @@ import io.ridgeline.storage.file.segment.Location;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Reads entries at known locations, and verifies them. Any thread may call it.
@@ -109,16 +109,18 @@ final class EntryReader {
                 || SegmentFileCache.isScan(locations)) {
             return false;
         }
-        int[] onDisk =
-                IntStream.range(0, locations.count())
-                        .filter(i ->
-                                locations.entry(i) == null
-                                        && locations.location(i) != Location.MISSING)
-                        .toArray();
+        int[] onDisk = new int[locations.count()];
+        int count = 0;
+        for (int i = 0; i < onDisk.length; i++) {
+            if (locations.entry(i) == null && locations.location(i) != Location.MISSING) {
+                onDisk[count++] = i;
+            }
+        }
         // Natively, requests occupy threads, so one entry shows whether the others are worth that.
-        if (onDisk.length <= 1 || (Mapping.NATIVE && !waitsForDisk(logId, locations, onDisk[0]))) {
+        if (count <= 1 || (Mapping.NATIVE && !waitsForDisk(logId, locations, onDisk[0]))) {
             return false;
         }
+        onDisk = Arrays.copyOf(onDisk, count);
         try {
             for (int i : onDisk) {
                 segments.prefetchDirectory(logId, locations.location(i));

@@ -25,6 +25,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,6 +56,7 @@ class ColdReadTest {
     private static final int VERSIONS = 15;
     private static final int DATA_BYTES = 2_000;
     private static final int SEGMENT_BYTES = 4 << 20;
+    private static final int LOCATED_FROM = STREAMS * VERSIONS + 3_000;
 
     private final SplittableRandom random = new SplittableRandom(1);
     private final SimulatedDisk written = new SimulatedDisk(random);
@@ -68,8 +70,9 @@ class ColdReadTest {
     ColdReadTest(boolean isPacked) {
         this.isPacked = isPacked;
         LogBucket bucket = open(written).bucket(0, Set.of());
-        bucket.allowFormatsOf(7);
         for (int i = 0; i < 3 * SEGMENT_BYTES / DATA_BYTES; i++) {
+            // The postings of the first hundred entries of the long stream get no locations.
+            bucket.allowFormatsOf(i < LOCATED_FROM ? 6 : 7);
             append(
                     bucket,
                     i < STREAMS * VERSIONS ? "s" + i % STREAMS : i % 30 == 0 ? "long" : "other");
@@ -206,6 +209,31 @@ class ColdReadTest {
                                                 bytesMax)));
             }
         }
+    }
+
+    @Test
+    void newPostingsNeedNoTableOfEntries() throws IOException, InterruptedException {
+        try (CachedPages _ = copyToRealDisk();
+                FileStorage storage = open(new RealDisk(folder))) {
+            LogReader reader = storage.bucket(0, Set.of()).open(PARTITION).reader();
+            for (String path : written.paths()) {
+                if (path.endsWith(".entries")) {
+                    Files.write(
+                            folder.resolve(path),
+                            new byte[written.bytes(path).length],
+                            StandardOpenOption.WRITE);
+                }
+            }
+
+            assertThat(TestEntries.bytes(endOfLongStream(reader)))
+                    .hasSizeGreaterThan(40)
+                    .isEqualTo(TestEntries.bytes(endOfLongStream(simulated)));
+            assertThatThrownBy(() -> reader.entries(1, 1, 1)).hasMessageContaining(".entries");
+        }
+    }
+
+    private static List<Entry> endOfLongStream(LogReader reader) {
+        return reader.stream(LONG_STREAM, 110, Direction.FORWARD, Long.MAX_VALUE, 1 << 20);
     }
 
     @ParameterizedTest

@@ -156,7 +156,7 @@ class PackingTest {
 
         bucket.allowFormatsOf(7);
         fill();
-        assertThat(versionsOfStreamTables()).contains(2);
+        assertThat(versionsOfStreamTables()).contains(3);
         assertThat(problems()).isEmpty();
     }
 

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 /// checksum and the range of keys that it covers. The directory needs no checksum, because a wrong
 /// entry leads to a block that covers other keys.
 ///
-/// A page that cannot be read is reported as damage, like a wrong checksum.
+/// A page that cannot be read is reported as damage, like a wrong checksum. A large file has unused
+/// bytes between some of its blocks.
 ///
 /// ```
 /// file:   Bloom filter, blocks, directory (u64 key, u64 second, u64 offset of each block), summary,
@@ -40,6 +41,9 @@ final class BlockReader implements AutoCloseable {
     /// The version of a [PostingTable] with dense rows.
     static final int DENSE_VERSION = 2;
 
+    /// The version of a [PostingTable] whose dense rows have locations.
+    static final int LOCATED_VERSION = 3;
+
     /// The maximum length of a block's content.
     static final int CONTENT_BYTES_MAX = 8192;
 
@@ -49,7 +53,7 @@ final class BlockReader implements AutoCloseable {
     /// Offset of the first row's second column in a block.
     static final int FIRST_SECOND = 16;
 
-    private static final int DIRECTORY_ENTRY_BYTES = 24;
+    static final int DIRECTORY_ENTRY_BYTES = 24;
 
     private static final ValueLayout.OfLong LONG =
             ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.BIG_ENDIAN);
@@ -84,7 +88,8 @@ final class BlockReader implements AutoCloseable {
             version = end.getInt(8);
             if (end.getInt(0) != MAGIC
                     || end.getInt(4) != checksum(end.slice(8, FOOTER_BYTES - 8))
-                    || (version != VERSION && version != DENSE_VERSION)) {
+                    || version < VERSION
+                    || version > LOCATED_VERSION) {
                 throw damaged("footer");
             }
             int summaryBytes = end.getInt(12);

@@ -1,9 +1,11 @@
 package io.ridgeline.storage.file.index;
 
 import io.ridgeline.storage.file.disk.DiskFile;
+import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
+import java.util.ArrayList;
+import java.util.List;
 
 /// Writes the format that [BlockReader] describes, from front to back.
 final class BlockWriter {
@@ -12,6 +14,10 @@ final class BlockWriter {
     /// The size after which the file is synced. A sync of a whole file could delay those of the log
     /// by seconds.
     private static final int SYNC_BYTES = 1 << 20;
+
+    /// The most of the directory that is kept in memory. That of a large run would fill the heap.
+    /// It is a multiple of [#BUFFER_BYTES].
+    private static final int DIRECTORY_BYTES_MAX = BlockReader.DIRECTORY_ENTRY_BYTES << 16;
 
     private final DiskFile file;
     private final long filterBlocks;
@@ -27,8 +33,13 @@ final class BlockWriter {
     private long pendingSecond;
     private boolean isPending;
 
-    private long[] directory = new long[192];
-    private int directorySize;
+    /// The end of the directory.
+    private ByteBuffer directory = ByteBuffer.allocate(BlockReader.DIRECTORY_ENTRY_BYTES << 6);
+
+    /// The offsets of its earlier parts, which lie between the blocks until [#finish] copies them.
+    private final List<Long> spilled = new ArrayList<>();
+
+    private long blockCount;
     private long rowCount;
 
     /// @param keysMax the number of keys that the Bloom filter has room for
@@ -63,13 +74,12 @@ final class BlockWriter {
 
     private void writePending(long nextKey, long nextSecond) throws IOException {
         int length = pending.remaining();
-        ensureRoom(BlockReader.HEADER_BYTES + length);
-        if (directorySize + 3 > directory.length) {
-            directory = Arrays.copyOf(directory, directory.length * 2);
+        if (!directory.hasRemaining()) {
+            makeRoomInDirectory();
         }
-        directory[directorySize++] = pendingKey;
-        directory[directorySize++] = pendingSecond;
-        directory[directorySize++] = writtenTo + buffer.position();
+        ensureRoom(BlockReader.HEADER_BYTES + length);
+        directory.putLong(pendingKey).putLong(pendingSecond).putLong(writtenTo + buffer.position());
+        blockCount++;
         int start = buffer.position();
         buffer.putInt(0).putInt(length).putLong(pendingKey).putLong(pendingSecond);
         buffer.putLong(nextKey).putLong(nextSecond).put(pending);
@@ -80,16 +90,38 @@ final class BlockWriter {
 
     private void ensureRoom(int bytes) throws IOException {
         if (buffer.remaining() < bytes) {
-            flush();
+            write(buffer);
         }
     }
 
-    private void flush() throws IOException {
-        buffer.flip();
-        int length = buffer.remaining();
-        file.write(buffer, writtenTo);
+    private void makeRoomInDirectory() throws IOException {
+        if (directory.capacity() < DIRECTORY_BYTES_MAX) {
+            directory = ByteBuffer.allocate(directory.capacity() * 2).put(directory.flip());
+        } else {
+            write(buffer);
+            spilled.add(writtenTo);
+            write(directory);
+        }
+    }
+
+    private void writeDirectory() throws IOException {
+        for (long part : spilled) {
+            for (int done = 0; done < DIRECTORY_BYTES_MAX; done += BUFFER_BYTES) {
+                if (file.read(buffer, part + done) != BUFFER_BYTES) {
+                    throw new EOFException("an index file ends before offset " + writtenTo);
+                }
+                write(buffer);
+            }
+        }
+        write(directory);
+    }
+
+    /// Appends the bytes before the position of a buffer to the file, and clears the buffer.
+    private void write(ByteBuffer bytes) throws IOException {
+        int length = bytes.position();
+        file.write(bytes.flip(), writtenTo);
         writtenTo += length;
-        buffer.clear();
+        bytes.clear();
         if (writtenTo - syncedTo >= SYNC_BYTES) {
             file.sync();
             syncedTo = writtenTo;
@@ -105,18 +137,14 @@ final class BlockWriter {
             writePending(-1, -1);
         }
         filter.finish();
-        flush();
+        write(buffer);
         long directoryAt = writtenTo;
-        for (int i = 0; i < directorySize; i++) {
-            ensureRoom(Long.BYTES);
-            buffer.putLong(directory[i]);
-        }
-        flush();
+        writeDirectory();
         ByteBuffer end = ByteBuffer.allocate(summary.remaining() + BlockReader.FOOTER_BYTES);
         end.put(summary.duplicate());
         int footer = end.position();
         end.putInt(BlockReader.MAGIC).putInt(0).putInt(version);
-        end.putInt(summary.remaining()).putLong(rowCount).putLong(directorySize / 3);
+        end.putInt(summary.remaining()).putLong(rowCount).putLong(blockCount);
         end.putLong(directoryAt).putLong(filterBlocks);
         end.putInt(BlockReader.checksum(summary.duplicate())).putInt(0);
         end.putInt(

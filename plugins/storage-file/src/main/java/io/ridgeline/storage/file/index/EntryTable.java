@@ -1,5 +1,8 @@
 package io.ridgeline.storage.file.index;
 
+import static io.ridgeline.storage.file.index.RunFormat.LARGE_BLOCK_ROWS;
+import static io.ridgeline.storage.file.index.RunFormat.SMALL_BLOCK_ROWS;
+
 import io.ridgeline.spi.codec.Varints;
 import io.ridgeline.storage.file.disk.Disk;
 import io.ridgeline.storage.file.disk.DiskFile;
@@ -18,15 +21,8 @@ import org.jspecify.annotations.Nullable;
 /// it.
 ///
 /// It has one row for each entry, and of each log a range of consecutive indexes. A block contains
-/// entries of a single log.
+/// entries of a single log. Its size is one of the two in [RunFormat].
 final class EntryTable implements AutoCloseable {
-    /// A read of a stream verifies and decodes a block for each of its entries, so blocks are
-    /// small.
-    private static final int BLOCK_ROWS = 32;
-
-    /// The size of the blocks that release 0.2 writes. Each release reads both.
-    private static final int LARGE_BLOCK_ROWS = 128;
-
     // Flags of a row, in the bits below the number of its events.
     private static final int CONFIGURATION = 1;
     private static final int EPOCH_RISES = 2;
@@ -68,8 +64,9 @@ final class EntryTable implements AutoCloseable {
         }
         logIds = ranges.keySet().stream().mapToInt(Integer::intValue).toArray();
         rangesInOrder = ranges.values().toArray(Range[]::new);
-        long[] small = firstBlocks(rangesInOrder, BLOCK_ROWS);
-        blockRows = small[logIds.length] == blocks.blockCount() ? BLOCK_ROWS : LARGE_BLOCK_ROWS;
+        long[] small = firstBlocks(rangesInOrder, SMALL_BLOCK_ROWS);
+        blockRows =
+                small[logIds.length] == blocks.blockCount() ? SMALL_BLOCK_ROWS : LARGE_BLOCK_ROWS;
         firstBlocks = firstBlocks(rangesInOrder, blockRows);
     }
 
@@ -297,8 +294,10 @@ final class EntryTable implements AutoCloseable {
 
         private final DiskFile file;
         private final BlockWriter out;
-        private final ByteBuffer rows = ByteBuffer.allocate(BLOCK_ROWS * ROW_BYTES_MAX);
-        private final ByteBuffer content = ByteBuffer.allocate(BLOCK_ROWS * ROW_BYTES_MAX + 80);
+        private final int blockRows;
+        private final ByteBuffer rows = ByteBuffer.allocate(LARGE_BLOCK_ROWS * ROW_BYTES_MAX);
+        private final ByteBuffer content =
+                ByteBuffer.allocate(LARGE_BLOCK_ROWS * ROW_BYTES_MAX + 80);
         private final List<Range> ranges = new ArrayList<>();
 
         // The current log.
@@ -321,7 +320,8 @@ final class EntryTable implements AutoCloseable {
         private long end;
         private long epoch;
 
-        Writer(Disk disk, String path) throws IOException {
+        Writer(Disk disk, String path, RunFormat format) throws IOException {
+            this.blockRows = format.entryBlockRows();
             this.file = disk.open(path, true);
             file.truncate(0);
             this.out = new BlockWriter(file, 0);
@@ -369,7 +369,7 @@ final class EntryTable implements AutoCloseable {
             nextIndex = index + 1;
             nextSequence = sequence + eventCount;
             configuration = isConfiguration ? index : configuration;
-            if (++count == BLOCK_ROWS) {
+            if (++count == blockRows) {
                 endBlock();
             }
         }

@@ -27,6 +27,10 @@ public final class IndexCompactor implements AutoCloseable {
 
     private static final int FLUSHES_BEHIND_MAX = 4;
 
+    /// The size, in flushes, from which a run gets large blocks. Its third merge usually reaches
+    /// it.
+    private static final int LARGE_RUN_FLUSHES = 40;
+
     private final BucketFolder folder;
     private final Disk disk;
     private final BucketIndex index;
@@ -163,7 +167,7 @@ public final class IndexCompactor implements AutoCloseable {
         boolean done = false;
         try {
             PostingSorter sorter = spareTables.takeSorter();
-            flush.write(disk, folder.path(), number, sorter, isDense);
+            flush.write(disk, folder.path(), number, sorter, new RunFormat(isDense, false));
             spareTables.keep(sorter);
             SortedRun run = SortedRun.open(disk, folder.path(), number);
             done = true;
@@ -235,12 +239,15 @@ public final class IndexCompactor implements AutoCloseable {
     SortedRunMerger newMerger(
             List<SortedRun> runs, IntPredicate logsInUse, SortedRunMerger.RowFilter filter)
             throws IOException {
+        long entries = runs.stream().mapToLong(run -> run.entries.rowCount()).sum();
+        RunFormat format =
+                new RunFormat(isDense, entries >= (long) LARGE_RUN_FLUSHES * flushEvents);
         int number = newRunNumber();
         boolean done = false;
         try {
             SortedRunMerger created =
                     new SortedRunMerger(
-                            disk, folder.path(), number, runs, logsInUse, filter, isDense);
+                            disk, folder.path(), number, runs, logsInUse, filter, format);
             done = true;
             return created;
         } finally {

@@ -60,11 +60,10 @@ final class IndexFlush {
     /// Writes the files of the run. They are durable when this returns.
     ///
     /// @param sorter sorts the postings; what it contains is lost
-    /// @param isDense whether its [PostingTable]s get dense rows
-    void write(Disk disk, String folder, int number, PostingSorter sorter, boolean isDense)
+    void write(Disk disk, String folder, int number, PostingSorter sorter, RunFormat format)
             throws IOException {
         try (EntryTable.Writer out =
-                new EntryTable.Writer(disk, SortedRun.entriesPath(folder, number))) {
+                new EntryTable.Writer(disk, SortedRun.entriesPath(folder, number), format)) {
             for (var log : new TreeMap<>(tails).entrySet()) {
                 write(out, log.getKey(), log.getValue());
             }
@@ -73,9 +72,9 @@ final class IndexFlush {
         for (PostingKind kind : PostingKind.values()) {
             String path = SortedRun.path(folder, number, kind);
             if (kind == PostingKind.FILTERS) {
-                writeFilters(disk, path, sorter, isDense);
+                writeFilters(disk, path, sorter, format);
             } else {
-                write(disk, path, kind, sorter, isDense);
+                write(disk, path, kind, sorter, format);
             }
         }
         writeNames(disk, SortedRun.namesPath(folder, number));
@@ -97,17 +96,16 @@ final class IndexFlush {
     }
 
     private void write(
-            Disk disk, String path, PostingKind kind, PostingSorter postings, boolean isDense)
+            Disk disk, String path, PostingKind kind, PostingSorter postings, RunFormat format)
             throws IOException {
         postings.clear();
         for (MemTable table : tables) {
             table.forEach(
                     kind,
                     this::contains,
-                    (key, version, entryRef) -> {
-                        long index = EntryRef.index(entryRef);
-                        postings.add(key, kind.second(version, index), kind.third(index));
-                    });
+                    (key, version, entryRef) ->
+                            postings.add(
+                                    key, kind.second(version, EntryRef.index(entryRef)), entryRef));
         }
         postings.sort();
         List<PackedTerms> packed = new ArrayList<>();
@@ -116,10 +114,15 @@ final class IndexFlush {
         }
         PackedTerms.Merger merger = new PackedTerms.Merger(packed);
         long keys = postings.keyCount() + packed.stream().mapToLong(PackedTerms::count).sum();
-        try (PostingTable.Writer out = new PostingTable.Writer(disk, path, kind, keys, isDense)) {
+        try (PostingTable.Writer out = new PostingTable.Writer(disk, path, kind, keys, format)) {
             for (int i = 0; i < postings.count(); i++) {
                 merger.writeBefore(postings.key(i), postings.second(i), out);
-                out.add(postings.key(i), postings.second(i), postings.third(i));
+                long entryRef = postings.third(i);
+                out.add(
+                        postings.key(i),
+                        postings.second(i),
+                        kind.third(EntryRef.index(entryRef)),
+                        kind == PostingKind.STREAMS ? locationOf(entryRef) : null);
             }
             merger.writeRest(out);
             IdRange idRange = new IdRange();
@@ -130,8 +133,17 @@ final class IndexFlush {
         }
     }
 
+    private @Nullable PostedLocation locationOf(long entryRef) {
+        int logId = EntryRef.logId(entryRef);
+        long index = EntryRef.index(entryRef);
+        LogTail tail = tails.get(logId);
+        return tail == null || !tail.contains(index)
+                ? null
+                : new PostedLocation(logId, tail.location(index), tail.length(index));
+    }
+
     /// Sorts the keys in slices, by their upper bits.
-    private void writeFilters(Disk disk, String path, PostingSorter sorter, boolean isDense)
+    private void writeFilters(Disk disk, String path, PostingSorter sorter, RunFormat format)
             throws IOException {
         long[] rows = {0};
         BitSet seen = new BitSet(1 << SEEN_BITS);
@@ -143,7 +155,7 @@ final class IndexFlush {
         long keys = seen.cardinality() < (1 << SEEN_BITS) / 8 ? seen.cardinality() : rows[0];
         long slices = rows[0] / SORTED_KEYS + 1;
         try (PostingTable.Writer out =
-                new PostingTable.Writer(disk, path, PostingKind.FILTERS, keys, isDense)) {
+                new PostingTable.Writer(disk, path, PostingKind.FILTERS, keys, format)) {
             for (long slice = 0; slice < slices; slice++) {
                 long wanted = slice;
                 sorter.clear();

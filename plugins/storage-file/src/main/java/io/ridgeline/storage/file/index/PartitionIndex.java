@@ -10,6 +10,7 @@ import io.ridgeline.spi.storage.support.SearchPlan;
 import io.ridgeline.storage.file.manifest.EntryLocation;
 import io.ridgeline.storage.file.segment.Location;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The index of one partition's log. It maps indexes, sequences, event ids, streams and terms to
@@ -526,7 +527,7 @@ public final class PartitionIndex {
     // For searches.
 
     /// Finds the entries of postings, which lie anywhere in the log, until the result is full, or
-    /// has as many as should be requested from the disk together.
+    /// as many locations were looked up as should be requested from the disk together.
     ///
     /// @param first the first posting to use
     /// @param lastIndex later entries are omitted
@@ -535,14 +536,21 @@ public final class PartitionIndex {
         int next = first;
         boolean isBatchFull = false;
         while (next < postings.count() && found.hasRoom() && !isBatchFull) {
+            int located = postings.nextLocated(next, logId);
+            if (located == next) {
+                PostedLocation known = Objects.requireNonNull(postings.location(next));
+                if (postings.index(next) <= lastIndex) {
+                    found.add(postings.index(next), known.location(), known.length(), null);
+                }
+                next++;
+                continue;
+            }
             long firstInMemory;
             SortedRunSet runs;
             synchronized (lock) {
                 firstInMemory = tail.firstIndex();
                 for (;
-                        next < postings.count()
-                                && found.hasRoom()
-                                && postings.index(next) >= firstInMemory;
+                        next < located && found.hasRoom() && postings.index(next) >= firstInMemory;
                         next++) {
                     long index = postings.index(next);
                     if (index <= lastIndex && tail.contains(index)) {
@@ -552,17 +560,16 @@ public final class PartitionIndex {
                 runs = bucket.acquireRuns();
             }
             try (runs) {
-                int prefetchedEnd =
-                        runs.prefetch(logId, postings::index, next, postings.count(), found);
-                boolean isPrefetched = prefetchedEnd > next;
-                isBatchFull = prefetchedEnd - next == SortedRunSet.PREFETCH_ENTRIES_MAX;
+                SortedRunSet.Batch batch =
+                        runs.prefetch(logId, postings::index, next, located, found);
+                isBatchFull = batch.isFull();
                 for (;
-                        next < (isPrefetched ? prefetchedEnd : postings.count())
+                        next < batch.end()
                                 && found.hasRoom()
                                 && postings.index(next) < firstInMemory;
                         next++) {
                     if (postings.index(next) <= lastIndex) {
-                        runs.locate(logId, postings.index(next), isPrefetched, found);
+                        runs.locate(logId, postings.index(next), batch.isPrefetched(), found);
                     }
                 }
             }
@@ -603,8 +610,8 @@ public final class PartitionIndex {
                 }
             }
             try (SortedRunSet runs = bucket.acquireRuns()) {
-                int end = runs.prefetch(logId, i -> indexes[i], next, indexes.length, found);
-                int batchEnd = end > next ? end : indexes.length;
+                int batchEnd =
+                        runs.prefetch(logId, i -> indexes[i], next, indexes.length, found).end();
                 SortedRunSet.Cursor cursor = runs.cursor(logId);
                 while (next < batchEnd
                         && found.hasRoom()

@@ -6,6 +6,7 @@ import io.ridgeline.storage.file.disk.DiskFile;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
 /// The file of a sorted run with the postings of one [PostingKind]. Any thread may read it.
 ///
@@ -26,25 +27,23 @@ import java.nio.ByteBuffer;
 /// ```
 ///
 /// A dense table has [BlockReader#DENSE_VERSION], and omits a third column that equals the second.
-/// Release 0.3 would take it for damaged, and rebuild the index.
+/// That of streams has [BlockReader#LOCATED_VERSION], and [LocationColumns] after each row whose
+/// version is not 0. Release 0.3 would take both for damaged, and rebuild the index.
 final class PostingTable implements AutoCloseable {
-    private static final int BLOCK_ROWS = 128;
-
-    /// Each read of a stream decodes a block in every run.
-    private static final int STREAM_BLOCK_ROWS = 32;
-
     private static final int DROPPED_BITS = 64 - Hashes.STORED_BITS;
 
     private final BlockReader blocks;
     private final PostingKind kind;
     private final boolean isDense;
     private final boolean storesThird;
+    private final boolean hasLocations;
     private final IdRange idRange;
 
     PostingTable(Disk disk, String path, PostingKind kind) throws IOException {
         this.blocks = new BlockReader(disk, path);
         this.kind = kind;
-        this.isDense = blocks.version() == BlockReader.DENSE_VERSION;
+        this.isDense = blocks.version() >= BlockReader.DENSE_VERSION;
+        this.hasLocations = blocks.version() == BlockReader.LOCATED_VERSION;
         this.storesThird = storesThird(kind, isDense);
         this.idRange = IdRange.decode(blocks.summary());
     }
@@ -56,6 +55,11 @@ final class PostingTable implements AutoCloseable {
     /// {@return a key with only the bits that are stored}
     static long storedKey(long key) {
         return key >>> DROPPED_BITS << DROPPED_BITS;
+    }
+
+    /// {@return whether rows can have a [PostedLocation]} Those from older tables have none.
+    boolean hasLocations() {
+        return hasLocations;
     }
 
     void checkBloomFilter() {
@@ -123,7 +127,7 @@ final class PostingTable implements AutoCloseable {
                 if (count >= max && cursor.second != found.version(found.count() - 1)) {
                     return;
                 }
-                found.add(cursor.second, cursor.third);
+                found.add(cursor.second, cursor.third, cursor.location());
                 count++;
             }
         }
@@ -149,7 +153,7 @@ final class PostingTable implements AutoCloseable {
                 beginsBefore |= isFirstRow && Long.compareUnsigned(cursor.key, stored) < 0;
                 isFirstRow = false;
                 if (cursor.key == stored && cursor.second <= version) {
-                    inBlock.add(cursor.second, cursor.third);
+                    inBlock.add(cursor.second, cursor.third, cursor.location());
                 }
             }
             for (int i = inBlock.count() - 1; i >= 0; i--) {
@@ -157,7 +161,7 @@ final class PostingTable implements AutoCloseable {
                 if (count >= max && inBlock.version(i) != found.version(found.count() - 1)) {
                     return;
                 }
-                found.add(inBlock.version(i), inBlock.index(i));
+                found.add(inBlock.version(i), inBlock.index(i), inBlock.location(i));
             }
             if (beginsBefore || block.number() == 0) {
                 return;
@@ -189,6 +193,7 @@ final class PostingTable implements AutoCloseable {
         private long nextBlock;
         private int left;
         private BlockContent content = BlockContent.EMPTY;
+        private final LocationColumns locations = new LocationColumns();
 
         private Cursor() {}
 
@@ -203,6 +208,12 @@ final class PostingTable implements AutoCloseable {
             key = block.bytes().getLong(BlockReader.FIRST_KEY);
             second = 0;
             third = 0;
+            locations.reset();
+        }
+
+        /// {@return the location of the row's entry; null if the row has none}
+        @Nullable PostedLocation location() {
+            return PostedLocation.isStoredFor(second) ? locations.current() : null;
         }
 
         /// Moves to the next row.
@@ -238,9 +249,13 @@ final class PostingTable implements AutoCloseable {
                     key += step << DROPPED_BITS;
                     second = 0;
                     third = 0;
+                    locations.reset();
                 }
                 second += isDense ? first >>> 1 : content.unsigned();
                 third = storesThird ? third + content.signed() : kind.third(second);
+                if (hasLocations && PostedLocation.isStoredFor(second)) {
+                    locations.read(content);
+                }
             } catch (BufferUnderflowException e) {
                 throw blocks.malformed(e);
             }
@@ -250,15 +265,19 @@ final class PostingTable implements AutoCloseable {
 
     /// Writes a table. Rows are added in order.
     static final class Writer implements AutoCloseable {
-        private static final int ROW_BYTES_MAX = 30;
+        private static final int ROW_BYTES_MAX = 30 + LocationColumns.BYTES_MAX;
 
         private final DiskFile file;
         private final BlockWriter out;
         private final PostingKind kind;
         private final boolean isDense;
+        private final boolean hasLocations;
         private final int blockRows;
-        private final ByteBuffer rows = ByteBuffer.allocate(BLOCK_ROWS * ROW_BYTES_MAX);
-        private final ByteBuffer content = ByteBuffer.allocate(BLOCK_ROWS * ROW_BYTES_MAX + 10);
+        private final LocationColumns locations = new LocationColumns();
+        private final ByteBuffer rows =
+                ByteBuffer.allocate(RunFormat.LARGE_BLOCK_ROWS * ROW_BYTES_MAX);
+        private final ByteBuffer content =
+                ByteBuffer.allocate(RunFormat.LARGE_BLOCK_ROWS * ROW_BYTES_MAX + 10);
         private int count;
         private long firstKey;
         private long firstSecond;
@@ -270,17 +289,24 @@ final class PostingTable implements AutoCloseable {
 
         /// @param keysMax the number of distinct keys for which the Bloom filter is made; more keys
         ///   only make it less selective
-        Writer(Disk disk, String path, PostingKind kind, long keysMax, boolean isDense)
+        Writer(Disk disk, String path, PostingKind kind, long keysMax, RunFormat format)
                 throws IOException {
             this.file = disk.open(path, true);
             file.truncate(0);
             this.out = new BlockWriter(file, keysMax);
-            this.blockRows = kind == PostingKind.STREAMS ? STREAM_BLOCK_ROWS : BLOCK_ROWS;
+            this.blockRows = format.blockRows(kind);
             this.kind = kind;
-            this.isDense = isDense;
+            this.isDense = format.isDense();
+            this.hasLocations = isDense && kind == PostingKind.STREAMS;
         }
 
         void add(long fullKey, long second, long third) throws IOException {
+            add(fullKey, second, third, null);
+        }
+
+        /// @param location is left out if the table or the row cannot have one
+        void add(long fullKey, long second, long third, @Nullable PostedLocation location)
+                throws IOException {
             long key = storedKey(fullKey);
             if (!hasFilteredKey || key != lastFilteredKey) {
                 out.addToFilter(key);
@@ -291,12 +317,11 @@ final class PostingTable implements AutoCloseable {
                 firstKey = key;
                 firstSecond = second;
                 lastKey = key;
-                lastSecond = 0;
-                lastThird = 0;
             }
-            if (key != lastKey) {
+            if (count == 0 || key != lastKey) {
                 lastSecond = 0;
                 lastThird = 0;
+                locations.reset();
             }
             putSteps((key - lastKey) >>> DROPPED_BITS, second - lastSecond);
             if (storesThird(kind, isDense)) {
@@ -305,6 +330,9 @@ final class PostingTable implements AutoCloseable {
                 throw new IllegalStateException(
                         "a posting in %s has version %d and index %d"
                                 .formatted(kind, second, third));
+            }
+            if (hasLocations && PostedLocation.isStoredFor(second)) {
+                locations.write(location, rows);
             }
             lastKey = key;
             lastSecond = second;
@@ -342,7 +370,8 @@ final class PostingTable implements AutoCloseable {
         /// @param idRange the range of the event ids; empty for other kinds
         void finish(IdRange idRange) throws IOException {
             endBlock();
-            out.finish(isDense ? BlockReader.DENSE_VERSION : BlockReader.VERSION, idRange.encode());
+            int version = isDense ? BlockReader.DENSE_VERSION : BlockReader.VERSION;
+            out.finish(hasLocations ? BlockReader.LOCATED_VERSION : version, idRange.encode());
         }
 
         @Override

@@ -1,6 +1,7 @@
 package io.ridgeline.storage.file.index;
 
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /// The entries that may match a query, with the version at which each one continues a stream. Not
 /// thread-safe.
@@ -11,18 +12,27 @@ public final class Postings {
     /// before the first posting.
     private static final long[] EMPTY = new long[0];
 
+    private static final @Nullable PostedLocation[] NO_LOCATIONS = {};
+
     private long[] versions = EMPTY;
     private long[] indexes = EMPTY;
+    private @Nullable PostedLocation[] locations = NO_LOCATIONS;
     private int count;
 
     void add(long version, long index) {
+        add(version, index, null);
+    }
+
+    void add(long version, long index, @Nullable PostedLocation location) {
         if (count == versions.length) {
             int capacity = Math.max(CAPACITY_MIN, count * 2);
             versions = Arrays.copyOf(versions, capacity);
             indexes = Arrays.copyOf(indexes, capacity);
+            locations = Arrays.copyOf(locations, capacity);
         }
         versions[count] = version;
         indexes[count] = index;
+        locations[count] = location;
         count++;
     }
 
@@ -42,6 +52,23 @@ public final class Postings {
         return indexes[i];
     }
 
+    /// {@return the location of the i-th entry, which may be of any log; null if it is unknown}
+    @Nullable PostedLocation location(int i) {
+        return locations[i];
+    }
+
+    /// {@return the first posting from a position on that has a location in a log; [#count] if
+    /// there is none}
+    int nextLocated(int from, int logId) {
+        for (int i = from; i < count; i++) {
+            PostedLocation location = locations[i];
+            if (location != null && location.logId() == logId) {
+                return i;
+            }
+        }
+        return count;
+    }
+
     /// {@return only the posting with the highest log index}
     Postings newest() {
         int best = 0;
@@ -50,7 +77,7 @@ public final class Postings {
         }
         Postings newest = new Postings();
         if (count > 0) {
-            newest.add(versions[best], indexes[best]);
+            newest.add(versions[best], indexes[best], locations[best]);
         }
         return newest;
     }
@@ -84,6 +111,7 @@ public final class Postings {
         if (start > from) {
             System.arraycopy(versions, start, versions, from, count - start);
             System.arraycopy(indexes, start, indexes, from, count - start);
+            System.arraycopy(locations, start, locations, from, count - start);
             count -= start - from;
         }
     }
@@ -95,15 +123,18 @@ public final class Postings {
         for (int i = 1; i < count; i++) {
             long version = versions[i];
             long index = indexes[i];
+            PostedLocation location = locations[i];
             int at = i;
             while (at > 0
                     && (ascending ? versions[at - 1] > version : versions[at - 1] < version)) {
                 versions[at] = versions[at - 1];
                 indexes[at] = indexes[at - 1];
+                locations[at] = locations[at - 1];
                 at--;
             }
             versions[at] = version;
             indexes[at] = index;
+            locations[at] = location;
         }
         int kept = Math.min(count, max);
         while (kept > 0 && kept < count && versions[kept] == versions[kept - 1]) {

@@ -49,7 +49,6 @@ final class SortedRunMerger implements AutoCloseable {
 
     /// @param runs the runs to merge, oldest entries first; the caller holds them
     /// @param isLogInUse tests the id of a log
-    /// @param isDense whether the new [PostingTable]s get dense rows
     SortedRunMerger(
             Disk disk,
             String folder,
@@ -57,7 +56,7 @@ final class SortedRunMerger implements AutoCloseable {
             List<SortedRun> runs,
             IntPredicate isLogInUse,
             RowFilter filter,
-            boolean isDense)
+            RunFormat format)
             throws IOException {
         this.filter = filter;
         this.disk = disk;
@@ -71,13 +70,13 @@ final class SortedRunMerger implements AutoCloseable {
         }
         all.removeIf(logId -> !isLogInUse.test(logId));
         this.logIds = new ArrayList<>(all);
-        this.entries = new EntryTable.Writer(disk, SortedRun.entriesPath(folder, number));
+        this.entries = new EntryTable.Writer(disk, SortedRun.entriesPath(folder, number), format);
         this.names = new NameTable.Writer(disk, SortedRun.namesPath(folder, number));
         for (PostingKind kind : KINDS) {
             long keys = runs.stream().mapToLong(run -> run.postings(kind).keysMax()).sum();
             postings.add(
                     new PostingTable.Writer(
-                            disk, SortedRun.path(folder, number, kind), kind, keys, isDense));
+                            disk, SortedRun.path(folder, number, kind), kind, keys, format));
         }
     }
 
@@ -133,7 +132,7 @@ final class SortedRunMerger implements AutoCloseable {
                 (a, b) -> BlockReader.compare(a.key, a.second, b.key, b.second),
                 row -> {
                     if (filter.keeps(kind, row)) {
-                        out.add(row.key, row.second, row.third);
+                        out.add(row.key, row.second, row.third, row.location());
                     }
                 });
     }

@@ -9,13 +9,19 @@ import org.jspecify.annotations.Nullable;
 /// have closed it.
 final class SortedRunSet implements AutoCloseable {
     /// The most entries that are requested from the disk together.
-    static final int PREFETCH_ENTRIES_MAX = 64;
+    private static final int PREFETCH_ENTRIES_MAX = 64;
 
     /// Entries at a lower mean distance in their log share blocks, and are better read ahead.
     private static final int SCATTERED_DISTANCE_MIN = 16;
 
     private final List<SortedRun> runs;
     private final AtomicInteger holders = new AtomicInteger(1);
+
+    /// The entries to look up before the next [#prefetch].
+    ///
+    /// @param end the position after the last of them
+    /// @param isFull whether they are as many as are requested together
+    record Batch(int end, boolean isPrefetched, boolean isFull) {}
 
     SortedRunSet(List<SortedRun> runs) {
         this.runs = List.copyOf(runs);
@@ -79,22 +85,21 @@ final class SortedRunSet implements AutoCloseable {
     /// room for, while lookups miss the page cache.
     ///
     /// @param indexes has the log indexes of the entries, from `first` to before `end`
-    /// @return the end of those that it has requested
-    int prefetch(int logId, IntToLongFunction indexes, int first, int end, EntryLocations found) {
+    Batch prefetch(int logId, IntToLongFunction indexes, int first, int end, EntryLocations found) {
         int count = Math.min(Math.min(end - first, PREFETCH_ENTRIES_MAX), found.expectedRoom());
         if (count <= 1
                 || runs.isEmpty()
                 || !runs.getFirst().isWorthPrefetching()
                 || Math.abs(indexes.applyAsLong(first + count - 1) - indexes.applyAsLong(first))
                         < (count - 1L) * SCATTERED_DISTANCE_MIN) {
-            return first;
+            return new Batch(end, false, false);
         }
         for (int i = first; i < first + count; i++) {
             for (SortedRun run : runs) {
                 run.entries.prefetch(logId, indexes.applyAsLong(i));
             }
         }
-        return first + count;
+        return new Batch(first + count, true, count == PREFETCH_ENTRIES_MAX);
     }
 
     /// {@return the last index whose first sequence is not above a sequence; −1 if there is none}

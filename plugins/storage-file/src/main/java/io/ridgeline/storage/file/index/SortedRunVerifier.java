@@ -40,6 +40,11 @@ public final class SortedRunVerifier {
             long ofKey = Hashes.mix(key + kind.name().hashCode());
             sum += Hashes.mix(Hashes.mix(ofKey + second) + third);
         }
+
+        void add(long index, PostedLocation posted) {
+            long ofEntry = Hashes.mix(EntryRef.of(posted.logId(), index));
+            sum += Hashes.mix(Hashes.mix(ofEntry + posted.location()) + posted.length());
+        }
     }
 
     /// @param hashSeed the seed of the bucket's indexes
@@ -109,7 +114,7 @@ public final class SortedRunVerifier {
             for (int row = (int) (index - block.firstIndex); row < block.count; row++) {
                 @Nullable Entry entry = verifyEntry(run, range, block, row);
                 if (entry != null) {
-                    addPostings(entry, range.logId(), expected);
+                    addPostings(run, entry, locationOf(block, row), expected);
                 }
                 if (entry != null && entry.hasEvents()) {
                     verifyIdRange(run, entry);
@@ -221,18 +226,28 @@ public final class SortedRunVerifier {
         }
     }
 
-    private void addPostings(Entry entry, int logId, Checksum expected) {
+    private static PostedLocation locationOf(EntryTable.Block block, int row) {
+        return new PostedLocation(block.logId, block.locations[row], block.lengths[row]);
+    }
+
+    private void addPostings(
+            SortedRun run, Entry entry, PostedLocation location, Checksum expected) {
+        int logId = location.logId();
         forEachName(entry, logId, name -> expected.sum += name.checksum());
         long index = entry.index();
         forEachKey(
                 entry,
                 logId,
-                (kind, key, version) ->
-                        expected.add(
-                                kind,
-                                PostingTable.storedKey(key),
-                                kind.second(version, index),
-                                kind.third(index)));
+                (kind, key, version) -> {
+                    expected.add(
+                            kind,
+                            PostingTable.storedKey(key),
+                            kind.second(version, index),
+                            kind.third(index));
+                    if (run.postings(kind).hasLocations() && PostedLocation.isStoredFor(version)) {
+                        expected.add(index, location);
+                    }
+                });
     }
 
     private void addRows(SortedRun run, PostingKind kind, Checksum found) {
@@ -255,6 +270,10 @@ public final class SortedRunVerifier {
                 return;
             }
             found.add(kind, cursor.key, cursor.second, cursor.third);
+            PostedLocation location = cursor.location();
+            if (location != null) {
+                found.add(cursor.third, location);
+            }
         }
         if (rows != table.rowCount()) {
             problems.add(
@@ -274,14 +293,15 @@ public final class SortedRunVerifier {
                                 block.locations[row],
                                 block.lengths[row]);
                 if (entry != null) {
-                    lookUp(run, range.logId(), entry);
+                    lookUp(run, entry, locationOf(block, row));
                 }
             }
             index = block.firstIndex + block.count;
         }
     }
 
-    private void lookUp(SortedRun run, int logId, Entry entry) {
+    private void lookUp(SortedRun run, Entry entry, PostedLocation location) {
+        int logId = location.logId();
         forEachName(entry, logId, name -> lookUp(run, name));
         forEachKey(
                 entry,
@@ -302,8 +322,29 @@ public final class SortedRunVerifier {
                                                 entry.index(),
                                                 logId,
                                                 kind.fileSuffix));
+                    } else if (hasOtherLocation(found, entry.index(), location)) {
+                        problems.add(
+                                "run %d: entry %d of log %d has another location in the file '%s'"
+                                        .formatted(
+                                                run.number(),
+                                                entry.index(),
+                                                logId,
+                                                kind.fileSuffix));
                     }
                 });
+    }
+
+    private static boolean hasOtherLocation(Postings found, long index, PostedLocation expected) {
+        for (int i = 0; i < found.count(); i++) {
+            PostedLocation posted = found.location(i);
+            if (found.index(i) == index
+                    && posted != null
+                    && posted.logId() == expected.logId()
+                    && !posted.equals(expected)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static boolean contains(Postings found, long index) {

@@ -70,7 +70,7 @@ class BucketIndexTest {
                             index.runs(),
                             _ -> true,
                             SortedRunMerger.RowFilter.ALL,
-                            true)) {
+                            new RunFormat(true, false))) {
                 while (merger.step()) {
                     // Merges the next rows.
                 }
@@ -148,7 +148,7 @@ class BucketIndexTest {
 
     private void flush(BucketIndex index, int number) throws IOException {
         IndexFlush flush = Objects.requireNonNull(index.beginFlush());
-        flush.write(disk, FOLDER, number, sorter, true);
+        flush.write(disk, FOLDER, number, sorter, new RunFormat(true, false));
         index.endFlush(flush, SortedRun.open(disk, FOLDER, number));
     }
 
@@ -168,7 +168,7 @@ class BucketIndexTest {
             log.truncateAfter(1);
 
             assertThat(flushed.idCount()).isEqualTo(2);
-            flush.write(disk, FOLDER, 1, sorter, true);
+            flush.write(disk, FOLDER, 1, sorter, new RunFormat(true, false));
             index.endFlush(flush, SortedRun.open(disk, FOLDER, 1));
             assertThatAllAreFound(log, List.of(TestEntries.id(1)));
             assertThat(log.searches().findEvent("s", TestEntries.id(2)).count()).isZero();
@@ -188,7 +188,7 @@ class BucketIndexTest {
             log.setFlushLimit(3);
             IndexFlush flush = Objects.requireNonNull(index.beginFlush());
             assertThat(log.replace(entry(2), location(4))).isTrue();
-            flush.write(disk, FOLDER, 1, sorter, true);
+            flush.write(disk, FOLDER, 1, sorter, new RunFormat(true, false));
             index.endFlush(flush, SortedRun.open(disk, FOLDER, 1));
 
             assertThat(log.firstIndexInMemory()).isEqualTo(2);

@@ -37,7 +37,8 @@ class PostingTableTest {
     void write() throws IOException {
         disk = new RealDisk(folder);
         try (PostingTable.Writer out =
-                new PostingTable.Writer(disk, NAME, PostingKind.IDS, ROWS, true)) {
+                new PostingTable.Writer(
+                        disk, NAME, PostingKind.IDS, ROWS, new RunFormat(true, false))) {
             for (int i = 0; i < ROWS; i++) {
                 out.add(key(i), i, 0);
             }
