@@ -47,7 +47,7 @@ final class JavaCalls {
         count(client.read(Source.all()).limit(REPLAYED_EVENTS).iterator());
     }
 
-    private static long count(EventIterator events) {
+    static long count(EventIterator events) {
         try (events) {
             long count = 0;
             for (; events.hasNext(); events.next()) {

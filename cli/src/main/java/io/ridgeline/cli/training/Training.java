@@ -48,7 +48,9 @@ public final class Training {
             KurrentDbCalls kurrentDb = new KurrentDbCalls(server, authority, token);
             PlainCalls plain = new PlainCalls(server, arguments[2], authority, token);
 
+            OldStreams old = new OldStreams(client);
             transferAll(client, "n2");
+            repeat(1, Duration.ZERO, old::fill);
             repeat(CALLERS, LONG, java::appendMany);
             try (GroupMember _ =
                     client.group("training").streamPrefix(JavaCalls.COMMANDS).start(_ -> {})) {
@@ -64,6 +66,8 @@ public final class Training {
             repeat(CALLERS, LONG, plain::grpcCommand);
             repeat(CALLERS, LONG, plain::httpCommand);
             repeat(1, SHORT, java::replay);
+            repeat(1, Duration.ZERO, old::extendSome);
+            repeat(2, LONG, old::load);
         }
         // The threads of the other clients would keep the process alive.
         System.exit(0);
