@@ -2,7 +2,6 @@ package io.ridgeline.benchmarks.comparison;
 
 import static io.ridgeline.benchmarks.comparison.AgedStore.STREAM_EVENTS;
 
-import io.ridgeline.benchmarks.comparison.AgedTable.Load;
 import io.ridgeline.benchmarks.process.PageCache;
 import io.ridgeline.client.RidgelineClient;
 import java.io.IOException;
@@ -91,8 +90,8 @@ final class AgedGrowthTable {
         try (RidgelineCluster node = new RidgelineCluster(root, folder, 1, 0, 0);
                 RidgelineClient client = node.connect()) {
             double startSeconds = (System.nanoTime() - began) / 1e9;
-            Load.measure(client, random, AgedTable.WARM_UP_STREAMS, AgedTable.WARM_LOADS);
-            Load first = Load.measure(client, random, store.streams(), AgedTable.LOADS);
+            Load.measure(client, random, Load.WARM_UP_STREAMS, Load.WARM_LOADS);
+            Load first = Load.measure(client, random, store.streams(), Load.LOADS);
             Load later = Load.measure(client, random, store.streams(), laterLoads);
             cells = "%.1f s | %s | %s".formatted(startSeconds, cell(first), cell(later));
         }

@@ -3,7 +3,10 @@ package io.ridgeline.benchmarks.comparison;
 import io.ridgeline.benchmarks.process.Processes;
 import io.ridgeline.client.Appender;
 import io.ridgeline.client.EventData;
+import io.ridgeline.client.EventIterator;
+import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RidgelineClient;
+import io.ridgeline.client.Source;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -16,6 +19,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Random;
 import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// The data of one node as it is after years: each event has a transaction of its own, and the
@@ -144,5 +148,26 @@ record AgedStore(Path data, int streams, boolean hasTags) {
     private static Stream<File> files(File file) {
         File[] children = file.listFiles();
         return children == null ? Stream.of(file) : Stream.of(children).flatMap(AgedStore::files);
+    }
+
+    static long count(RidgelineClient client, Source source) {
+        return count(client, source, _ -> true);
+    }
+
+    static long count(RidgelineClient client, Source source, Predicate<RecordedEvent> isCounted) {
+        long count = 0;
+        try (EventIterator events = client.read(source).iterator()) {
+            while (events.hasNext()) {
+                count += isCounted.test(events.next()) ? 1 : 0;
+            }
+        }
+        return count;
+    }
+
+    static void require(long expected, long found) {
+        if (found != expected) {
+            throw new IllegalStateException(
+                    "found %d events instead of %d".formatted(found, expected));
+        }
     }
 }

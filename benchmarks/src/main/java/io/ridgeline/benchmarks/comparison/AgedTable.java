@@ -1,13 +1,15 @@
 package io.ridgeline.benchmarks.comparison;
 
 import static io.ridgeline.benchmarks.comparison.AgedStore.STREAM_EVENTS;
+import static io.ridgeline.benchmarks.comparison.AgedStore.count;
+import static io.ridgeline.benchmarks.comparison.AgedStore.require;
+import static io.ridgeline.benchmarks.comparison.Load.WARM_LOADS;
+import static io.ridgeline.benchmarks.comparison.Load.WARM_UP_STREAMS;
 
 import com.google.errorprone.annotations.FormatMethod;
 import io.ridgeline.benchmarks.process.PageCache;
 import io.ridgeline.benchmarks.process.Processes;
 import io.ridgeline.client.Erase;
-import io.ridgeline.client.EventIterator;
-import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
 import java.io.IOException;
@@ -15,17 +17,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Random;
-import java.util.function.Predicate;
 
 /// Measures an [AgedStore] before and after its segments are packed, and compares it with
 /// PostgreSQL while nothing is cached.
 final class AgedTable {
-    static final int LOADS = 1_000;
-
-    /// The streams that warm up the code, without filling the page cache.
-    static final int WARM_UP_STREAMS = 10;
-
-    static final int WARM_LOADS = 20_000;
     private static final int FIRST_ERASED = WARM_UP_STREAMS;
     private static final int LATER_ERASURES = 8;
     private static final Duration LATENCY_TIME = Duration.ofSeconds(15);
@@ -39,24 +34,6 @@ final class AgedTable {
     private final AgedStore store;
     private final Random random = new Random(2);
     private final StringBuilder table = new StringBuilder();
-
-    /// The cost of loading a stream.
-    record Load(double bytes, double micros) {
-        /// Loads some of the first streams of an [AgedStore].
-        static Load measure(RidgelineClient client, Random random, int streams, int loads)
-                throws IOException {
-            long bytes = PageCache.bytesRead();
-            long began = System.nanoTime();
-            for (int i = 0; i < loads; i++) {
-                require(
-                        STREAM_EVENTS,
-                        countFilled(client, AgedStore.stream(random.nextInt(streams))));
-            }
-            return new Load(
-                    (double) (PageCache.bytesRead() - bytes) / loads,
-                    (System.nanoTime() - began) / 1e3 / loads);
-        }
-    }
 
     /// The speed of reads from the page cache.
     private record Warm(double loadMicros, double eventsPerSecond, long bytesPerEvent) {}
@@ -233,33 +210,5 @@ final class AgedTable {
         row("| appends to old streams per second | %,.0f | | |", appends.perSecond());
         row("| an append to a cached stream meanwhile | %.1f ms | | |", appends.bystanderMillis());
         row("| time to start | %.1f s | | |", startSeconds);
-    }
-
-    /// {@return the number of a stream's events, without those of [ColdAppends]}
-    private static long countFilled(RidgelineClient client, String stream) {
-        return count(
-                client, Source.stream(stream), event -> !event.type().equals(ColdAppends.TYPE));
-    }
-
-    static long count(RidgelineClient client, Source source) {
-        return count(client, source, _ -> true);
-    }
-
-    private static long count(
-            RidgelineClient client, Source source, Predicate<RecordedEvent> isCounted) {
-        long count = 0;
-        try (EventIterator events = client.read(source).iterator()) {
-            while (events.hasNext()) {
-                count += isCounted.test(events.next()) ? 1 : 0;
-            }
-        }
-        return count;
-    }
-
-    static void require(long expected, long found) {
-        if (found != expected) {
-            throw new IllegalStateException(
-                    "found %d events instead of %d".formatted(found, expected));
-        }
     }
 }

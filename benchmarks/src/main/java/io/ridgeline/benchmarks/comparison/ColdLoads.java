@@ -1,10 +1,9 @@
 package io.ridgeline.benchmarks.comparison;
 
-import static io.ridgeline.benchmarks.comparison.AgedTable.LOADS;
-import static io.ridgeline.benchmarks.comparison.AgedTable.WARM_LOADS;
-import static io.ridgeline.benchmarks.comparison.AgedTable.WARM_UP_STREAMS;
+import static io.ridgeline.benchmarks.comparison.Load.LOADS;
+import static io.ridgeline.benchmarks.comparison.Load.WARM_LOADS;
+import static io.ridgeline.benchmarks.comparison.Load.WARM_UP_STREAMS;
 
-import io.ridgeline.benchmarks.comparison.AgedTable.Load;
 import io.ridgeline.benchmarks.process.PageCache;
 import io.ridgeline.client.RidgelineClient;
 import java.io.IOException;
@@ -18,7 +17,7 @@ import java.util.function.ToDoubleFunction;
 /// turns for several rounds, because one round takes only seconds, and rounds differ by a third or
 /// more.
 ///
-/// @param first the first [AgedTable#LOADS] after the warm-up
+/// @param first the first [Load#LOADS] after the warm-up
 /// @param next as many again
 record ColdLoads(Rounds first, Rounds next) {
     private static final int ROUNDS = 7;

@@ -89,7 +89,7 @@ final class PacedCommands {
             while (due - System.nanoTime() > 0) {
                 LockSupport.parkNanos(due - System.nanoTime());
             }
-            long loaded = AgedTable.count(client, Source.stream(stream));
+            long loaded = AgedStore.count(client, Source.stream(stream));
             client.append(stream).event("ItemAdded", "{\"item\":" + loaded + "}").send();
             nanos.recordValue(System.nanoTime() - due);
         }

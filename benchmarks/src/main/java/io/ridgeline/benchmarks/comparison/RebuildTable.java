@@ -35,7 +35,7 @@ record RebuildTable(Path root, Path folder, int millions) {
         try (RidgelineCluster node = RidgelineCluster.trained(root, restored, 1, 0);
                 RidgelineClient client = node.connect()) {
             table.append(row("restore it on one node", events, run(node, "restore", backups)));
-            AgedTable.require(events, AgedTable.count(client, Source.all()));
+            AgedStore.require(events, AgedStore.count(client, Source.all()));
         }
         return table.toString();
     }
