@@ -14,6 +14,7 @@ import io.ridgeline.spi.storage.Direction;
 import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.EntryKind;
 import io.ridgeline.spi.storage.HardState;
+import io.ridgeline.spi.storage.LogBucket;
 import io.ridgeline.spi.storage.LogPosition;
 import io.ridgeline.spi.storage.PartitionLog;
 import io.ridgeline.spi.storage.StorageException.Kind;
@@ -52,6 +53,12 @@ public abstract class DurableStorageContract extends EventStorageContract {
 
     /// Deletes all data while the storage is closed.
     protected abstract void deleteAll(Path dataFolder) throws Exception;
+
+    /// Waits until the indexes on disk have a confirmed entry. Override it if another thread writes
+    /// them. Otherwise a start may find the entry damaged without knowing its ids and streams.
+    ///
+    /// @param index that of an entry which is followed by 2,000 others
+    protected void awaitIndexed(LogBucket bucket, PartitionLog log, long index) {}
 
     /// {@return whether the stored data has some bytes anywhere, while the storage is closed} By
     /// default, this searches all files in the data folder.
@@ -725,13 +732,14 @@ public abstract class DurableStorageContract extends EventStorageContract {
                     maintain();
                 }
             }
-            // A storage may cut its log at damage if it has not yet saved that it is confirmed.
-            persist();
-            storage.close();
             if (damaged == null) {
                 throw new AssertionError();
             }
             Entry lost = damaged;
+            awaitIndexed(bucket, log, lost.index());
+            // A storage may cut its log at damage if it has not yet saved that it is confirmed.
+            persist();
+            storage.close();
             assertThat(provider().verify(context()).problems()).isEmpty();
             damage(data, lost.encoded());
             assertThat(provider().verify(context()).problems()).isNotEmpty();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ridgeline.spi.storage.EventStorageProvider;
 import io.ridgeline.spi.storage.LogBucket;
+import io.ridgeline.spi.storage.PartitionLog;
 import io.ridgeline.spi.tck.DurableStorageContract;
 import java.io.File;
 import java.io.IOException;
@@ -13,6 +14,8 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 /// Runs the contract of a storage. Segments, caches and sorted runs are so small that the tests
@@ -42,6 +45,17 @@ class FileStorageContractTest extends DurableStorageContract {
     @Override
     protected boolean purgesTrimmedEvents() {
         return true;
+    }
+
+    @Override
+    protected void awaitIndexed(LogBucket bucket, PartitionLog log, long index) {
+        Log file = (Log) log;
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
+        while (file.read(file.logId(), reader -> reader.isInMemory(index))) {
+            assertThat(deadline - System.nanoTime()).as("time left for the flush").isPositive();
+            bucket.maintain();
+            LockSupport.parkNanos(1_000_000);
+        }
     }
 
     @Override
