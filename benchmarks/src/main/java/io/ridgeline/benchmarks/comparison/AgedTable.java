@@ -156,7 +156,7 @@ final class AgedTable {
         double perSecond = events * 1e9 / (System.nanoTime() - began);
         Load.measure(client, random, store.streams(), WARM_LOADS);
         return new Warm(
-                Load.measure(client, random, store.streams(), WARM_LOADS).micros,
+                Load.measure(client, random, store.streams(), WARM_LOADS).micros(),
                 perSecond,
                 // The events of the commands are tiny, so they do not count.
                 bytes / ((long) store.streams() * STREAM_EVENTS));
@@ -202,7 +202,7 @@ final class AgedTable {
                 millions);
         row("| --- | --- | --- | --- |");
         row("| loading a stream of %d events | %s |", STREAM_EVENTS, loads.first().cells());
-        row("| the same for the next %,d loads | %s |", LOADS, loads.next().cells());
+        row("| the same for the next %,d loads | %s |", Load.LOADS, loads.next().cells());
         row(
                 "| bytes on disk for an event | %d | %d | |",
                 bytesPerEvent, theirBytes / store.streams() / STREAM_EVENTS);
