@@ -6,7 +6,6 @@ import io.ridgeline.api.v1.GetRoutingRequest;
 import io.ridgeline.api.v1.GetRoutingResponse;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +27,7 @@ public final class ClusterMapRefresher implements AutoCloseable {
     /// The partitions of the slots, for a client that has not needed the map. It names no nodes.
     private volatile ClusterMap slots = ClusterMap.UNKNOWN;
 
-    private final AtomicBoolean hasAskedForSlots = new AtomicBoolean();
+    private volatile boolean hasAskedForSlots;
 
     public ClusterMapRefresher(EventLoop loop, Nodes nodes, UnaryCalls unaryCalls) {
         this.loop = loop;
@@ -74,15 +73,20 @@ public final class ClusterMapRefresher implements AutoCloseable {
         if (map.hasPartitions()) {
             return map.mayHold(slot);
         }
-        if (!hasAskedForSlots.get()
-                && nodes.partitions().size() > 1
-                && !hasAskedForSlots.getAndSet(true)) {
+        if (!hasAskedForSlots && nodes.partitions().size() > 1) {
+            askForSlots();
+        }
+        return slots.mayHold(slot);
+    }
+
+    private synchronized void askForSlots() {
+        if (!hasAskedForSlots && !closed) {
+            hasAskedForSlots = true;
             var unused =
                     requestRouting()
                             .thenAccept(routing ->
                                     slots = ClusterMap.UNKNOWN.with(routing, address -> null));
         }
-        return slots.mayHold(slot);
     }
 
     /// Asks a server as [#refresh] does, unless the last request has only just begun.
