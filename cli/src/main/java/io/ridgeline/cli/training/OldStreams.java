@@ -11,7 +11,6 @@ import java.util.concurrent.ThreadLocalRandom;
 /// to sorted runs and packed segments.
 final class OldStreams {
     private static final int STREAMS = 1_000;
-    private static final int STREAM_EVENTS = 12;
 
     private final RidgelineClient client;
 
@@ -23,10 +22,20 @@ final class OldStreams {
         return "old-" + number;
     }
 
-    void fill() {
+    /// Appends an event to each stream.
+    void extendAll() {
+        extend(1);
+    }
+
+    /// Appends an event to a few streams, so that it is still in memory when they are loaded.
+    void extendSome() {
+        extend(20);
+    }
+
+    private void extend(int step) {
         try (Appender appender = client.appender()) {
-            for (int i = 0; i < STREAMS * STREAM_EVENTS; i++) {
-                appender.add(client.append(stream(i % STREAMS)).event("Trained", data()));
+            for (int number = 0; number < STREAMS; number += step) {
+                appender.add(client.append(stream(number)).event("Trained", data()));
             }
         }
     }
@@ -34,13 +43,6 @@ final class OldStreams {
     private static String data() {
         return "{\"id\":\"%s\",\"at\":\"%s\",\"text\":%s}"
                 .formatted(UUID.randomUUID(), Instant.now(), ThreadStreams.DATA);
-    }
-
-    /// Gives some streams an event that is still in memory when they are loaded.
-    void extendSome() {
-        for (int number = 0; number < STREAMS; number += 20) {
-            client.append(stream(number)).event("Trained", data()).send();
-        }
     }
 
     void load() {

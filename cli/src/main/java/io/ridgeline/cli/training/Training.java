@@ -22,6 +22,7 @@ import java.util.concurrent.Future;
 public final class Training {
     private static final int CALLERS = 16;
     private static final int FAILURES_MAX = 5;
+    private static final int OLD_STREAM_EVENTS = 12;
 
     /// The limit for each request.
     static final Duration TIMEOUT = Duration.ofMinutes(1);
@@ -50,7 +51,9 @@ public final class Training {
 
             OldStreams old = new OldStreams(client);
             transferAll(client, "n2");
-            repeat(1, Duration.ZERO, old::fill);
+            for (int version = 0; version < OLD_STREAM_EVENTS; version++) {
+                repeat(1, Duration.ZERO, old::extendAll);
+            }
             repeat(CALLERS, LONG, java::appendMany);
             try (GroupMember _ =
                     client.group("training").streamPrefix(JavaCalls.COMMANDS).start(_ -> {})) {
