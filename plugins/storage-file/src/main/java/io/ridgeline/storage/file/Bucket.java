@@ -582,6 +582,10 @@ final class Bucket implements LogBucket {
     ///
     /// @param segment the segment that is being read
     void flushIndex(long segment) throws IOException {
+        // The log version is not known yet, and a merge cannot add locations to postings later.
+        if (FileStorage.hasPackedFormat(folder.disk())) {
+            compactor.allowDenseRows();
+        }
         compactor.flush(segment);
     }
 

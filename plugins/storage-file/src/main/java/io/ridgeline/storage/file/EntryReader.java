@@ -104,9 +104,7 @@ final class EntryReader {
     ///
     /// @return whether it has done so
     private boolean prefetch(int logId, EntryLocations locations) {
-        if (locations.count() <= 1
-                || !segments.isWorthPrefetching()
-                || SegmentFileCache.isScan(locations)) {
+        if (locations.count() <= 1 || !segments.isWorthPrefetching() || locations.isScan()) {
             return false;
         }
         int[] onDisk = new int[locations.count()];
@@ -209,12 +207,7 @@ final class EntryReader {
         }
         if (bytes == null) {
             return readPacked(
-                    partition,
-                    logId,
-                    locations,
-                    start,
-                    isPrefetched || SegmentFileCache.isScan(locations),
-                    found);
+                    partition, logId, locations, start, isPrefetched || locations.isScan(), found);
         }
         for (int i = start; i < end; i++) {
             int offset = (int) (locations.location(i) - low);

@@ -178,6 +178,12 @@ public final class FileStorage implements EventStorage {
         }
     }
 
+    /// {@return whether releases without packing refuse the data already}
+    static boolean hasPackedFormat(Disk disk) throws IOException {
+        @Nullable ByteBuffer format = ChecksummedFile.read(disk, FORMAT);
+        return format != null && format.getInt(0) >= PACKED_FORMAT_VERSION;
+    }
+
     /// Raises the format version, since older releases would take the new data for damage.
     /// Synchronized because all buckets share the file.
     static synchronized void raiseFormat(Disk disk, int versionMin) throws IOException {

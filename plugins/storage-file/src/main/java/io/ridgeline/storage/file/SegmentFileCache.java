@@ -31,12 +31,6 @@ final class SegmentFileCache implements AutoCloseable {
     /// The files that stay open even if the process has no descriptors to spare.
     static final int FILES_MIN = 256;
 
-    /// A result with this many entries, at this mean distance or less, is a part of a scan. The
-    /// entries between them belong to other partitions, whose readers will need them, too.
-    private static final int SCAN_ENTRIES_MIN = 32;
-
-    private static final int SCAN_DISTANCE_BYTES_MAX = 64 << 10;
-
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
     @FunctionalInterface
@@ -176,7 +170,7 @@ final class SegmentFileCache implements AutoCloseable {
     }
 
     private static ByteBuffer copy(EntryLocations locations, List<SegmentFile> sources, byte[] to) {
-        boolean isScan = isScan(locations);
+        boolean isScan = locations.isScan();
         int at = 0;
         for (int i = 0; i < sources.size(); i++) {
             if (!isScan) {
@@ -194,18 +188,6 @@ final class SegmentFileCache implements AutoCloseable {
             at += locations.length(i);
         }
         return ByteBuffer.wrap(to);
-    }
-
-    /// {@return whether the kernel should read ahead for a result}
-    static boolean isScan(EntryLocations locations) {
-        if (locations.count() < SCAN_ENTRIES_MIN) {
-            return false;
-        }
-        long first = locations.location(0);
-        long last = locations.location(SCAN_ENTRIES_MIN - 1);
-        return Location.segment(first) == Location.segment(last)
-                && Math.abs(Location.offset(last) - Location.offset(first))
-                        <= SCAN_ENTRIES_MIN * SCAN_DISTANCE_BYTES_MAX;
     }
 
     private synchronized void releaseAll(List<SegmentFile> sources) {

@@ -71,8 +71,8 @@ class ColdReadTest {
         this.isPacked = isPacked;
         LogBucket bucket = open(written).bucket(0, Set.of());
         for (int i = 0; i < 3 * SEGMENT_BYTES / DATA_BYTES; i++) {
-            // The postings of the first hundred entries of the long stream get no locations.
-            bucket.allowFormatsOf(i < LOCATED_FROM ? 6 : 7);
+            // Without packing, postings get locations only from the long stream's 100th entry on.
+            bucket.allowFormatsOf(isPacked || i >= LOCATED_FROM ? 7 : 6);
             append(
                     bucket,
                     i < STREAMS * VERSIONS ? "s" + i % STREAMS : i % 30 == 0 ? "long" : "other");

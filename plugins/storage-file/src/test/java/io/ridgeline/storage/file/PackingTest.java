@@ -160,6 +160,10 @@ class PackingTest {
         assertThat(problems()).isEmpty();
     }
 
+    private long runCount() {
+        return disk.paths().stream().filter(path -> path.endsWith(".streams")).count();
+    }
+
     private List<Integer> versionsOfStreamTables() {
         int fromEnd = 48;
         return disk.paths().stream()
@@ -215,6 +219,28 @@ class PackingTest {
         assertThat(problems()).isEmpty();
         assertEntries(P, written);
         assertEntries(OTHER, others);
+        assertThat(versionsOfStreamTables()).as("with locations").containsOnly(3);
+    }
+
+    @Test
+    void theManyRunsOfARebuiltIndexAreMergedInSteps() throws IOException {
+        for (int i = 0; i < 4; i++) {
+            fill();
+        }
+        pack();
+        requestIndexRebuild();
+        bucket = start(false);
+        long rebuilt = runCount();
+        assertThat(rebuilt).isGreaterThan(32);
+
+        while (runCount() >= rebuilt) {
+            assertThat(bucket.maintain()).isTrue();
+        }
+        assertThat(runCount()).isEqualTo(rebuilt - 15);
+
+        pass(Duration.ZERO);
+        assertThat(runCount()).isLessThan(8);
+        assertThat(problems()).isEmpty();
     }
 
     @Test

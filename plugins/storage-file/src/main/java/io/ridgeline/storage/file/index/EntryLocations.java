@@ -11,8 +11,19 @@ public final class EntryLocations {
     /// The size of an entry by which their number in a result is estimated.
     private static final int EXPECTED_ENTRY_BYTES = 1024;
 
+    /// A result with this many entries, at this mean distance or less, is a part of a scan. The
+    /// entries between them belong to other partitions, whose readers will need them, too.
+    private static final int SCAN_ENTRIES_MIN = 32;
+
+    private static final long SCAN_DISTANCE_BYTES_MAX = 64 << 10;
+
+    /// A longer distance counts as this one, such as that to the next segment.
+    private static final long COUNTED_DISTANCE_BYTES_MAX =
+            SCAN_ENTRIES_MIN * SCAN_DISTANCE_BYTES_MAX;
+
     private final int bytesMax;
     private long bytes;
+    private long distanceBytes;
     private int count;
     private long[] indexes = new long[CAPACITY_MIN];
     private long[] locations = new long[CAPACITY_MIN];
@@ -41,12 +52,21 @@ public final class EntryLocations {
             lengths = Arrays.copyOf(lengths, count * 2);
             entries = Arrays.copyOf(entries, count * 2);
         }
+        if (count > 0) {
+            distanceBytes +=
+                    Math.min(Math.abs(location - locations[count - 1]), COUNTED_DISTANCE_BYTES_MAX);
+        }
         indexes[count] = index;
         locations[count] = location;
         lengths[count] = length;
         entries[count] = entry;
         count++;
         bytes += length;
+    }
+
+    /// {@return whether the entries lie so close together that the kernel should read ahead}
+    public boolean isScan() {
+        return count >= SCAN_ENTRIES_MIN && distanceBytes < count * SCAN_DISTANCE_BYTES_MAX;
     }
 
     /// {@return the number of entries}

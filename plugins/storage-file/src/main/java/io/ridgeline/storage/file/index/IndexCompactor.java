@@ -22,6 +22,10 @@ public final class IndexCompactor implements AutoCloseable {
     /// The number of runs of similar size that are merged into one.
     private static final int FANOUT = 4;
 
+    /// A rebuilt index can have thousands of runs, and a merge compares all of its runs for each
+    /// row.
+    private static final int MERGED_RUNS_MAX = FANOUT * FANOUT;
+
     /// The number of full segments that recovery may have to read.
     private static final int SEGMENTS_BEHIND_MAX = 2;
 
@@ -334,7 +338,8 @@ public final class IndexCompactor implements AutoCloseable {
         return true;
     }
 
-    /// {@return the newest consecutive runs of similar size; empty if they are too few to merge}
+    /// {@return the newest consecutive runs of similar size, or the oldest of those if they are
+    /// many; empty if they are too few to merge}
     private List<SortedRun> mergeable() {
         List<SortedRun> runs = index.runs();
         int first = reserved.stream().mapToInt(runs::indexOf).max().orElse(-1) + 1;
@@ -352,7 +357,7 @@ public final class IndexCompactor implements AutoCloseable {
                 while (start > 0 && tiers[start - 1] == tiers[end - 1]) {
                     start--;
                 }
-                return all.subList(start, end);
+                return all.subList(start, Math.min(end, start + MERGED_RUNS_MAX));
             }
         }
         return List.of();

@@ -57,11 +57,6 @@ final class PostingTable implements AutoCloseable {
         return key >>> DROPPED_BITS << DROPPED_BITS;
     }
 
-    /// {@return whether rows can have a [PostedLocation]} Those from older tables have none.
-    boolean hasLocations() {
-        return hasLocations;
-    }
-
     void checkBloomFilter() {
         blocks.checkBloomFilter();
     }

@@ -40,11 +40,6 @@ public final class SortedRunVerifier {
             long ofKey = Hashes.mix(key + kind.name().hashCode());
             sum += Hashes.mix(Hashes.mix(ofKey + second) + third);
         }
-
-        void add(long index, PostedLocation posted) {
-            long ofEntry = Hashes.mix(EntryRef.of(posted.logId(), index));
-            sum += Hashes.mix(Hashes.mix(ofEntry + posted.location()) + posted.length());
-        }
     }
 
     /// @param hashSeed the seed of the bucket's indexes
@@ -114,7 +109,7 @@ public final class SortedRunVerifier {
             for (int row = (int) (index - block.firstIndex); row < block.count; row++) {
                 @Nullable Entry entry = verifyEntry(run, range, block, row);
                 if (entry != null) {
-                    addPostings(run, entry, locationOf(block, row), expected);
+                    addPostings(entry, range.logId(), expected);
                 }
                 if (entry != null && entry.hasEvents()) {
                     verifyIdRange(run, entry);
@@ -226,28 +221,18 @@ public final class SortedRunVerifier {
         }
     }
 
-    private static PostedLocation locationOf(EntryTable.Block block, int row) {
-        return new PostedLocation(block.logId, block.locations[row], block.lengths[row]);
-    }
-
-    private void addPostings(
-            SortedRun run, Entry entry, PostedLocation location, Checksum expected) {
-        int logId = location.logId();
+    private void addPostings(Entry entry, int logId, Checksum expected) {
         forEachName(entry, logId, name -> expected.sum += name.checksum());
         long index = entry.index();
         forEachKey(
                 entry,
                 logId,
-                (kind, key, version) -> {
-                    expected.add(
-                            kind,
-                            PostingTable.storedKey(key),
-                            kind.second(version, index),
-                            kind.third(index));
-                    if (run.postings(kind).hasLocations() && PostedLocation.isStoredFor(version)) {
-                        expected.add(index, location);
-                    }
-                });
+                (kind, key, version) ->
+                        expected.add(
+                                kind,
+                                PostingTable.storedKey(key),
+                                kind.second(version, index),
+                                kind.third(index)));
     }
 
     private void addRows(SortedRun run, PostingKind kind, Checksum found) {
@@ -269,17 +254,31 @@ public final class SortedRunVerifier {
                 problems.add("run %d: the Bloom filter hides a row".formatted(run.number()));
                 return;
             }
-            found.add(kind, cursor.key, cursor.second, cursor.third);
-            PostedLocation location = cursor.location();
-            if (location != null) {
-                found.add(cursor.third, location);
+            if (hasWrongLocation(run, cursor)) {
+                problems.add(
+                        "run %d: a posting of entry %d has a wrong location"
+                                .formatted(run.number(), cursor.third));
+                return;
             }
+            found.add(kind, cursor.key, cursor.second, cursor.third);
         }
         if (rows != table.rowCount()) {
             problems.add(
                     "run %d has %d rows instead of %d"
                             .formatted(run.number(), rows, table.rowCount()));
         }
+    }
+
+    private static boolean hasWrongLocation(SortedRun run, PostingTable.Cursor row) {
+        PostedLocation posted = row.location();
+        // A merge leaves out the entries of a dropped log, but not its postings.
+        if (posted == null || run.entries.range(posted.logId()) == null) {
+            return false;
+        }
+        EntryLocations entry = new EntryLocations(1);
+        return !run.entries.locate(posted.logId(), row.third, false, entry)
+                || entry.location(0) != posted.location()
+                || entry.length(0) != posted.length();
     }
 
     private void lookUpEntries(SortedRun run, EntryTable.Range range) {
@@ -293,15 +292,14 @@ public final class SortedRunVerifier {
                                 block.locations[row],
                                 block.lengths[row]);
                 if (entry != null) {
-                    lookUp(run, entry, locationOf(block, row));
+                    lookUp(run, range.logId(), entry);
                 }
             }
             index = block.firstIndex + block.count;
         }
     }
 
-    private void lookUp(SortedRun run, Entry entry, PostedLocation location) {
-        int logId = location.logId();
+    private void lookUp(SortedRun run, int logId, Entry entry) {
         forEachName(entry, logId, name -> lookUp(run, name));
         forEachKey(
                 entry,
@@ -322,29 +320,8 @@ public final class SortedRunVerifier {
                                                 entry.index(),
                                                 logId,
                                                 kind.fileSuffix));
-                    } else if (hasOtherLocation(found, entry.index(), location)) {
-                        problems.add(
-                                "run %d: entry %d of log %d has another location in the file '%s'"
-                                        .formatted(
-                                                run.number(),
-                                                entry.index(),
-                                                logId,
-                                                kind.fileSuffix));
                     }
                 });
-    }
-
-    private static boolean hasOtherLocation(Postings found, long index, PostedLocation expected) {
-        for (int i = 0; i < found.count(); i++) {
-            PostedLocation posted = found.location(i);
-            if (found.index(i) == index
-                    && posted != null
-                    && posted.logId() == expected.logId()
-                    && !posted.equals(expected)) {
-                return true;
-            }
-        }
-        return false;
     }
 
     private static boolean contains(Postings found, long index) {
