@@ -1,6 +1,7 @@
 package io.ridgeline.cli.training;
 
 import io.ridgeline.client.Appender;
+import io.ridgeline.client.Erase;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
 import java.time.Instant;
@@ -45,8 +46,24 @@ final class OldStreams {
                 .formatted(UUID.randomUUID(), Instant.now(), ThreadStreams.DATA);
     }
 
-    void load() {
-        String stream = stream(ThreadLocalRandom.current().nextInt(STREAMS));
+    /// Otherwise a node's first erasure would discard much of the compiled code of reads and
+    /// appends.
+    void eraseOne() {
+        String stream = anyStream();
+        var _ = client.erasures().erase(Erase.stream(stream));
+        var _ = client.erasures().receipt();
+        load(stream);
+    }
+
+    void loadOne() {
+        load(anyStream());
+    }
+
+    private static String anyStream() {
+        return stream(ThreadLocalRandom.current().nextInt(STREAMS));
+    }
+
+    private void load(String stream) {
         JavaCalls.count(client.read(Source.stream(stream)).iterator());
     }
 }

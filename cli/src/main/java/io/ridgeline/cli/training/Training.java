@@ -60,6 +60,7 @@ public final class Training {
                 repeat(1, SHORT, java::command);
                 repeat(1, SHORT, kurrentDb::command);
                 transferAll(client, "n1");
+                repeat(1, SHORT, old::eraseOne);
                 repeat(CALLERS, LONG, java::command);
             }
             repeat(CALLERS, LONG, java::appendMany);
@@ -70,7 +71,7 @@ public final class Training {
             repeat(CALLERS, LONG, plain::httpCommand);
             repeat(1, SHORT, java::replay);
             repeat(1, Duration.ZERO, old::extendSome);
-            repeat(2, LONG, old::load);
+            repeat(2, LONG, old::loadOne);
         }
         // The threads of the other clients would keep the process alive.
         System.exit(0);
