@@ -110,7 +110,8 @@ public final class IndexCompactor implements AutoCloseable {
     }
 
     /// {@return whether a merge is under way, and too few runs have followed for the next one} Any
-    /// thread may ask.
+    /// thread may ask. After a rebuild, merges run without pauses, since each lookup visits all
+    /// runs.
     public boolean canMergeSlowly() {
         SortedRunMerger current = merger;
         List<SortedRun> runs = index.runs();

@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Removes the postings of erased tags from a sorted run.
 ///
-/// The tags are gone, and a posting does not name its log. So this reads the entries of all logs at
-/// the indexes of the erased entries, and keeps only those postings with these indexes that one of
-/// the entries accounts for. A run without other postings stays as it is.
+/// The tags are gone, and their postings do not name a log. So this reads the entries of all logs
+/// at the indexes of the erased entries, and keeps only those postings with these indexes that one
+/// of the entries accounts for. A run without other postings stays as it is.
 final class RunFilter implements RunRewrite {
     private static final List<PostingKind> KINDS = List.of(PostingKind.TERMS, PostingKind.FILTERS);
 

@@ -11,7 +11,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Builds a sorted run anew from its entries, without those of dropped logs. Their postings cannot
-/// be filtered out, because a posting does not name its log.
+/// be filtered out, because most postings do not name their log.
 ///
 /// This is an external merge sort: pieces that fit into memory become runs that no manifest names,
 /// and are merged into one.
