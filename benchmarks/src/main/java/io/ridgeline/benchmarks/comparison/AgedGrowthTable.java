@@ -90,9 +90,12 @@ final class AgedGrowthTable {
         try (RidgelineCluster node = new RidgelineCluster(root, folder, 1, 0, 0);
                 RidgelineClient client = node.connect()) {
             double startSeconds = (System.nanoTime() - began) / 1e9;
-            Load.measure(client, random, Load.WARM_UP_STREAMS, Load.WARM_LOADS);
-            Load first = Load.measure(client, random, store.streams(), Load.LOADS);
-            Load later = Load.measure(client, random, store.streams(), laterLoads);
+            StreamLoadCost.measure(
+                    client, random, StreamLoadCost.WARM_UP_STREAMS, StreamLoadCost.WARM_LOADS);
+            StreamLoadCost first =
+                    StreamLoadCost.measure(client, random, store.streams(), StreamLoadCost.LOADS);
+            StreamLoadCost later =
+                    StreamLoadCost.measure(client, random, store.streams(), laterLoads);
             cells = "%.1f s | %s | %s".formatted(startSeconds, cell(first), cell(later));
         }
         PageCache.drop(store.data());
@@ -102,7 +105,7 @@ final class AgedGrowthTable {
         }
     }
 
-    private static String cell(Load load) {
+    private static String cell(StreamLoadCost load) {
         return "%.2f MB, %.1f ms".formatted(load.bytes() / 1e6, load.micros() / 1e3);
     }
 }

@@ -3,8 +3,8 @@ package io.ridgeline.benchmarks.comparison;
 import static io.ridgeline.benchmarks.comparison.AgedStore.STREAM_EVENTS;
 import static io.ridgeline.benchmarks.comparison.AgedStore.count;
 import static io.ridgeline.benchmarks.comparison.AgedStore.require;
-import static io.ridgeline.benchmarks.comparison.Load.WARM_LOADS;
-import static io.ridgeline.benchmarks.comparison.Load.WARM_UP_STREAMS;
+import static io.ridgeline.benchmarks.comparison.StreamLoadCost.WARM_LOADS;
+import static io.ridgeline.benchmarks.comparison.StreamLoadCost.WARM_UP_STREAMS;
 
 import com.google.errorprone.annotations.FormatMethod;
 import io.ridgeline.benchmarks.process.PageCache;
@@ -154,9 +154,9 @@ final class AgedTable {
         long began = System.nanoTime();
         require(events, count(client, Source.all()));
         double perSecond = events * 1e9 / (System.nanoTime() - began);
-        Load.measure(client, random, store.streams(), WARM_LOADS);
+        StreamLoadCost.measure(client, random, store.streams(), WARM_LOADS);
         return new Warm(
-                Load.measure(client, random, store.streams(), WARM_LOADS).micros(),
+                StreamLoadCost.measure(client, random, store.streams(), WARM_LOADS).micros(),
                 perSecond,
                 // The events of the commands are tiny, so they do not count.
                 bytes / ((long) store.streams() * STREAM_EVENTS));
@@ -202,7 +202,7 @@ final class AgedTable {
                 millions);
         row("| --- | --- | --- | --- |");
         row("| loading a stream of %d events | %s |", STREAM_EVENTS, loads.first().cells());
-        row("| the same for the next %,d loads | %s |", Load.LOADS, loads.next().cells());
+        row("| the same for the next %,d loads | %s |", StreamLoadCost.LOADS, loads.next().cells());
         row(
                 "| bytes on disk for an event | %d | %d | |",
                 bytesPerEvent, theirBytes / store.streams() / STREAM_EVENTS);

@@ -1,8 +1,8 @@
 package io.ridgeline.benchmarks.comparison;
 
-import static io.ridgeline.benchmarks.comparison.Load.LOADS;
-import static io.ridgeline.benchmarks.comparison.Load.WARM_LOADS;
-import static io.ridgeline.benchmarks.comparison.Load.WARM_UP_STREAMS;
+import static io.ridgeline.benchmarks.comparison.StreamLoadCost.LOADS;
+import static io.ridgeline.benchmarks.comparison.StreamLoadCost.WARM_LOADS;
+import static io.ridgeline.benchmarks.comparison.StreamLoadCost.WARM_UP_STREAMS;
 
 import io.ridgeline.benchmarks.process.PageCache;
 import io.ridgeline.client.RidgelineClient;
@@ -17,12 +17,12 @@ import java.util.function.ToDoubleFunction;
 /// turns for several rounds, because one round takes only seconds, and rounds differ by a third or
 /// more.
 ///
-/// @param first the first [Load#LOADS] after the warm-up
+/// @param first the first [StreamLoadCost#LOADS] after the warm-up
 /// @param next as many again
 record ColdLoads(Rounds first, Rounds next) {
     private static final int ROUNDS = 7;
 
-    private record Pair(Load ours, Load theirs) {
+    private record Pair(StreamLoadCost ours, StreamLoadCost theirs) {
         double ratio() {
             return ours.micros() / theirs.micros();
         }
@@ -58,14 +58,14 @@ record ColdLoads(Rounds first, Rounds next) {
         ColdLoads loads = new ColdLoads(new Rounds(), new Rounds());
         Random random = new Random(3);
         for (int round = 0; round < ROUNDS; round++) {
-            Load first;
-            Load next;
+            StreamLoadCost first;
+            StreamLoadCost next;
             PageCache.drop(store.data());
             try (RidgelineCluster node = RidgelineCluster.trained(root, folder, 1, 0);
                     RidgelineClient client = node.connect()) {
-                Load.measure(client, random, WARM_UP_STREAMS, WARM_LOADS);
-                first = Load.measure(client, random, store.streams(), LOADS);
-                next = Load.measure(client, random, store.streams(), LOADS);
+                StreamLoadCost.measure(client, random, WARM_UP_STREAMS, WARM_LOADS);
+                first = StreamLoadCost.measure(client, random, store.streams(), LOADS);
+                next = StreamLoadCost.measure(client, random, store.streams(), LOADS);
             }
             postgres.restartCold();
             postgres.load(WARM_UP_STREAMS, WARM_LOADS);

@@ -188,7 +188,7 @@ final class PostgreSql implements Contender {
     }
 
     /// Loads random streams of [#fillAged].
-    Load load(int streams, int loads) throws IOException {
+    StreamLoadCost load(int streams, int loads) throws IOException {
         Path script =
                 Files.writeString(
                         folder.resolve("load.sql"),
@@ -196,7 +196,7 @@ final class PostgreSql implements Contender {
                                 .formatted(streams - 1));
         long bytes = PageCache.bytesRead();
         String output = pgbench(script, "-t", Integer.toString(loads));
-        return new Load(
+        return new StreamLoadCost(
                 (double) (PageCache.bytesRead() - bytes) / loads, 1_000 * number(LATENCY, output));
     }
 

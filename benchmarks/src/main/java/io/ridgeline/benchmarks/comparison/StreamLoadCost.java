@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.util.Random;
 
 /// The cost of loading a stream of an [AgedStore].
-record Load(double bytes, double micros) {
+record StreamLoadCost(double bytes, double micros) {
     static final int LOADS = 1_000;
 
     /// The streams that warm up the code, without filling the page cache.
@@ -16,7 +16,7 @@ record Load(double bytes, double micros) {
     static final int WARM_LOADS = 20_000;
 
     /// Loads some of the first streams.
-    static Load measure(RidgelineClient client, Random random, int streams, int loads)
+    static StreamLoadCost measure(RidgelineClient client, Random random, int streams, int loads)
             throws IOException {
         long bytes = PageCache.bytesRead();
         long began = System.nanoTime();
@@ -25,7 +25,7 @@ record Load(double bytes, double micros) {
                     AgedStore.STREAM_EVENTS,
                     countFilled(client, AgedStore.stream(random.nextInt(streams))));
         }
-        return new Load(
+        return new StreamLoadCost(
                 (double) (PageCache.bytesRead() - bytes) / loads,
                 (System.nanoTime() - began) / 1e3 / loads);
     }
