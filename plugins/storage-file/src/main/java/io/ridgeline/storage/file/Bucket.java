@@ -583,7 +583,7 @@ final class Bucket implements LogBucket {
     /// @param segment the segment that is being read
     void flushIndex(long segment) throws IOException {
         // The log version is not known yet, and a merge cannot add locations to postings later.
-        if (FileStorage.hasPackedFormat(folder.disk())) {
+        if (FileStorage.hasFormat(folder.disk(), FileStorage.PACKED_FORMAT_VERSION)) {
             compactor.allowDenseRows();
         }
         compactor.flush(segment);

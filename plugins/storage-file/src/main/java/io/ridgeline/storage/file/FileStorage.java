@@ -178,18 +178,17 @@ public final class FileStorage implements EventStorage {
         }
     }
 
-    /// {@return whether releases without packing refuse the data already}
-    static boolean hasPackedFormat(Disk disk) throws IOException {
+    /// {@return whether the data has a format version, or a higher one}
+    static boolean hasFormat(Disk disk, int versionMin) throws IOException {
         @Nullable ByteBuffer format = ChecksummedFile.read(disk, FORMAT);
-        return format != null && format.getInt(0) >= PACKED_FORMAT_VERSION;
+        return format != null && format.getInt(0) >= versionMin;
     }
 
     /// Raises the format version, since older releases would take the new data for damage.
     /// Synchronized because all buckets share the file.
     static synchronized void raiseFormat(Disk disk, int versionMin) throws IOException {
         ByteBuffer version = ByteBuffer.allocate(4).putInt(0, versionMin);
-        @Nullable ByteBuffer current = ChecksummedFile.read(disk, FORMAT);
-        if (current != null && current.getInt(0) >= versionMin) {
+        if (hasFormat(disk, versionMin)) {
             // An earlier attempt may have failed at this point.
             disk.syncFolder("");
         } else {

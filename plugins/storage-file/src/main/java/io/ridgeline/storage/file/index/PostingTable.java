@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 /// ```
 ///
 /// A dense table has [BlockReader#DENSE_VERSION], and omits a third column that equals the second.
-/// That of streams has [BlockReader#LOCATED_VERSION], and [LocationColumns] after each row whose
-/// version is not 0. Release 0.3 would take both for damaged, and rebuild the index.
+/// That of streams has [BlockReader#LOCATED_VERSION], and [PostedLocationCodec] after each row
+/// whose version is not 0. Release 0.3 would take both for damaged, and rebuild the index.
 final class PostingTable implements AutoCloseable {
     private static final int DROPPED_BITS = 64 - Hashes.STORED_BITS;
 
@@ -188,7 +188,7 @@ final class PostingTable implements AutoCloseable {
         private long nextBlock;
         private int left;
         private BlockContent content = BlockContent.EMPTY;
-        private final LocationColumns locations = new LocationColumns();
+        private final PostedLocationCodec locations = new PostedLocationCodec();
 
         private Cursor() {}
 
@@ -260,7 +260,7 @@ final class PostingTable implements AutoCloseable {
 
     /// Writes a table. Rows are added in order.
     static final class Writer implements AutoCloseable {
-        private static final int ROW_BYTES_MAX = 30 + LocationColumns.BYTES_MAX;
+        private static final int ROW_BYTES_MAX = 30 + PostedLocationCodec.BYTES_MAX;
 
         private final DiskFile file;
         private final BlockWriter out;
@@ -268,7 +268,7 @@ final class PostingTable implements AutoCloseable {
         private final boolean isDense;
         private final boolean hasLocations;
         private final int blockRows;
-        private final LocationColumns locations = new LocationColumns();
+        private final PostedLocationCodec locations = new PostedLocationCodec();
         private final ByteBuffer rows =
                 ByteBuffer.allocate(RunFormat.LARGE_BLOCK_ROWS * ROW_BYTES_MAX);
         private final ByteBuffer content =

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// All are varints. The signed ones are differences to the previous known location of the key in
 /// the block, or to 0.
-final class LocationColumns {
+final class PostedLocationCodec {
     static final int BYTES_MAX = 20;
 
     private int length;
