@@ -169,7 +169,12 @@ final class BlockReader implements AutoCloseable {
 
     /// {@return false if the Bloom filter excludes a key}
     boolean mayContain(long key) {
-        return access(() -> BloomFilter.mayContain(bytes, path, filterBlocks, key));
+        return access(() -> mayContainMapped(key));
+    }
+
+    /// Like [#mayContain], for a caller that is within [Mapping#access].
+    boolean mayContainMapped(long key) {
+        return BloomFilter.mayContain(bytes, path, filterBlocks, key);
     }
 
     /// Checks the whole Bloom filter.

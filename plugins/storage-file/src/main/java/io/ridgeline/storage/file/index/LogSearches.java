@@ -76,27 +76,18 @@ public final class LogSearches {
     /// {@return false if the Bloom filters of all runs exclude an event}
     public boolean mayBeInRuns(String partitionKey, UUID id) {
         long key = keyOf(partitionKey, id);
-        return anyRun(
-                PostingKind.IDS,
-                ids ->
-                        ids.idRange().mayContain(id.getMostSignificantBits())
-                                && ids.mayContain(key));
+        return testRuns(runs -> runs.mayHaveId(key, id.getMostSignificantBits()));
     }
 
     /// {@return false if the Bloom filters of all runs exclude a stream}
     public boolean mayBeInRuns(StreamKey stream) {
         long key = keyOf(stream);
-        return anyRun(PostingKind.STREAMS, streams -> streams.mayContain(key));
+        return testRuns(runs -> runs.mayHaveStream(key));
     }
 
-    private boolean anyRun(PostingKind kind, Predicate<PostingTable> test) {
+    private boolean testRuns(Predicate<SortedRunSet> test) {
         try (SortedRunSet runs = bucket.acquireRuns()) {
-            for (SortedRun run : runs.runs()) {
-                if (test.test(run.postings(kind))) {
-                    return true;
-                }
-            }
-            return false;
+            return test.test(runs);
         } catch (DamagedIndexException _) {
             // The lookup itself reports the damage.
             return true;

@@ -83,6 +83,11 @@ final class PostingTable implements AutoCloseable {
         return blocks.mayContain(storedKey(key));
     }
 
+    /// See [BlockReader#mayContainMapped].
+    boolean mayContainMapped(long key) {
+        return blocks.mayContainMapped(storedKey(key));
+    }
+
     /// Starts to read the block that would have the postings of a key around a version.
     void prefetch(long key, long version) {
         if (mayContain(key)) {

@@ -1,5 +1,7 @@
 package io.ridgeline.storage.file.index;
 
+import io.ridgeline.storage.file.disk.Mapping;
+import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntToLongFunction;
@@ -15,6 +17,7 @@ final class SortedRunSet implements AutoCloseable {
     private static final int SCATTERED_DISTANCE_MIN = 16;
 
     private final List<SortedRun> runs;
+    private final PostingTable[] ids;
     private final AtomicInteger holders = new AtomicInteger(1);
 
     /// The entries to look up before the next [#prefetch].
@@ -26,6 +29,7 @@ final class SortedRunSet implements AutoCloseable {
     SortedRunSet(List<SortedRun> runs) {
         this.runs = List.copyOf(runs);
         this.runs.forEach(SortedRun::retain);
+        ids = runs.stream().map(run -> run.postings(PostingKind.IDS)).toArray(PostingTable[]::new);
     }
 
     List<SortedRun> runs() {
@@ -127,15 +131,47 @@ final class SortedRunSet implements AutoCloseable {
         return -1;
     }
 
+    /// {@return false if the Bloom filters of all runs exclude an event id}
+    ///
+    /// @param high the upper half of the id itself
+    boolean mayHaveId(long key, long high) {
+        // Each append asks this, and an access for each run would double its time.
+        try {
+            return Mapping.access(() -> {
+                for (PostingTable table : ids) {
+                    if (table.idRange().mayContain(high) && table.mayContainMapped(key)) {
+                        return true;
+                    }
+                }
+                return false;
+            });
+        } catch (IOException _) {
+            // The lookup reads the page again, and names the file.
+            return true;
+        }
+    }
+
+    /// {@return false if the Bloom filters of all runs exclude a stream}
+    boolean mayHaveStream(long key) {
+        for (SortedRun run : runs) {
+            if (run.postings(PostingKind.STREAMS).mayContain(key)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /// Finds the entries that may have an event id.
     ///
     /// @param high the upper half of the id itself
     /// @param anyPartitionKey whether to ignore the part of the key that is the partition key
     void findId(long key, long high, boolean anyPartitionKey, Postings found) {
-        for (int i = runs.size() - 1; i >= 0; i--) {
-            PostingTable ids = runs.get(i).postings(PostingKind.IDS);
-            if (ids.idRange().mayContain(high)) {
-                ids.findId(key, anyPartitionKey, found);
+        if (!anyPartitionKey && !mayHaveId(key, high)) {
+            return;
+        }
+        for (int i = ids.length - 1; i >= 0; i--) {
+            if (ids[i].idRange().mayContain(high)) {
+                ids[i].findId(key, anyPartitionKey, found);
             }
         }
     }
