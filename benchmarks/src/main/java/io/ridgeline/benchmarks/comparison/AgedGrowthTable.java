@@ -3,13 +3,17 @@ package io.ridgeline.benchmarks.comparison;
 import static io.ridgeline.benchmarks.comparison.AgedStore.STREAM_EVENTS;
 
 import io.ridgeline.benchmarks.process.PageCache;
+import io.ridgeline.benchmarks.process.Processes;
 import io.ridgeline.client.RidgelineClient;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Random;
 import java.util.SortedSet;
 
-/// Measures a packed [AgedStore] at several sizes. The table has a row for each.
+/// Measures a packed [AgedStore] at several sizes. The table has a row for each. Then it compares
+/// appends to the largest store with those to a copy of the smallest.
 final class AgedGrowthTable {
     private static final int STREAMS_PER_MILLION = 1_000_000 / STREAM_EVENTS;
 
@@ -38,10 +42,10 @@ final class AgedGrowthTable {
                         | events | bytes on disk for each | bulk appends per second | time to start | first cold loads | later cold loads | appends to cold streams per second |
                         | --- | --- | --- | --- | --- | --- | --- |
                         """);
+        Path copy = Files.createDirectory(folder.resolve("smallest")).resolve("data");
         int filledStreams = 0;
         for (int millions : sizes) {
-            AgedStore store =
-                    new AgedStore(folder.resolve("data"), millions * STREAMS_PER_MILLION, false);
+            AgedStore store = store(folder.resolve("data"), millions);
             double perSecond = fill(store, filledStreams);
             filledStreams = store.streams();
             String row =
@@ -54,8 +58,26 @@ final class AgedGrowthTable {
             // Standard output has nothing but the table.
             System.err.print(row);
             table.append(row);
+            if (millions == sizes.first()) {
+                Processes.run(List.of("cp", "-Rp", store.data().toString(), copy.toString()));
+            }
         }
-        return table.toString();
+        AlternatingAppends appends =
+                AlternatingAppends.measure(
+                        root,
+                        store(copy, sizes.first()),
+                        store(folder.resolve("data"), sizes.last()));
+        return table
+                + "%nBulk appends per second, in turns: %,.0f at %d million, and %,.0f at %d million.%n"
+                        .formatted(
+                                appends.smallPerSecond(),
+                                sizes.first(),
+                                appends.largePerSecond(),
+                                sizes.last());
+    }
+
+    private static AgedStore store(Path data, int millions) {
+        return new AgedStore(data, millions * STREAMS_PER_MILLION, false);
     }
 
     /// Fills the store while the node packs it.
