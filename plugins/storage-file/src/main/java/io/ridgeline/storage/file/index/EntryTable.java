@@ -47,6 +47,15 @@ final class EntryTable implements AutoCloseable {
         boolean contains(long index) {
             return index >= firstIndex && index <= lastIndex;
         }
+
+        /// {@return the entry with a sequence if all entries had the same number of events}
+        long estimateIndex(long sequence) {
+            if (sequence >= nextSequence) {
+                return lastIndex;
+            }
+            double share = (double) (sequence - firstSequence) / (nextSequence - firstSequence);
+            return firstIndex + (long) (share * (lastIndex - firstIndex));
+        }
     }
 
     EntryTable(Disk disk, String path) throws IOException {
@@ -179,22 +188,41 @@ final class EntryTable implements AutoCloseable {
         if (sequence < range.firstSequence) {
             return -1;
         }
-        long low = find(range.logId, range.firstIndex).number();
-        long high = find(range.logId, range.lastIndex).number();
-        while (low < high) {
-            long middle = (low + high + 1) >>> 1;
-            if (firstSequence(blocks.block(middle)) <= sequence) {
-                low = middle;
-            } else {
-                high = middle - 1;
-            }
-        }
-        Block block = new Block(blocks.block(low));
+        Block block = new Block(blockOfSequence(range, sequence));
         int row = block.count - 1;
         while (block.firstSequences[row] > sequence) {
             row--;
         }
         return block.firstIndex + row;
+    }
+
+    /// {@return the last block of a log whose first sequence is not above a sequence}
+    ///
+    /// It is an exponential search from the block that transactions of equal size would give, since
+    /// every page of a replay begins with it.
+    private BlockReader.Block blockOfSequence(Range range, long sequence) {
+        int place = Arrays.binarySearch(logIds, range.logId);
+        long low = blockNumber(place, range.firstIndex);
+        long high = blockNumber(place, range.lastIndex);
+        long probe = blockNumber(place, range.estimateIndex(sequence));
+        for (long step = 1; low < high; step = Math.min(2 * step, high - low)) {
+            if (probe <= low || probe > high) {
+                probe = (low + high + 1) >>> 1;
+            }
+            if (firstSequence(blockAt(place, probe)) <= sequence) {
+                low = probe;
+                probe += step;
+            } else {
+                high = probe - 1;
+                probe -= step;
+            }
+        }
+        return blockAt(place, low);
+    }
+
+    private BlockReader.Block blockAt(int place, long number) {
+        long distance = (number - firstBlocks[place]) * blockRows;
+        return read(place, rangesInOrder[place].firstIndex + distance, false);
     }
 
     /// {@return the first sequence of a block, without decoding its rows}
