@@ -100,6 +100,12 @@ final class EntryReader {
         return found;
     }
 
+    /// Reads entries like [#read(PartitionId, int, EntryLocations)], but not from a cached block.
+    List<Entry> readStored(PartitionId partition, int logId, EntryLocations locations) {
+        segments.evictBlock(logId);
+        return read(partition, logId, locations);
+    }
+
     /// Requests scattered entries from the disk together, while lookups wait for it.
     ///
     /// @return whether it has done so
@@ -232,34 +238,54 @@ final class EntryReader {
             boolean skipsLoader,
             List<Entry> found) {
         long segment = Location.segment(locations.location(start));
-        // The cache keeps one block for each file, which other readers replace at any time.
-        List<PackedRecord> block = List.of();
         int next = start;
-        for (;
-                next < locations.count()
-                        && locations.entry(next) == null
-                        && Location.segment(locations.location(next)) == segment;
-                next++) {
-            long location = locations.location(next);
-            ByteBuffer bytes = copyFrom(block, location);
-            if (bytes == null) {
-                block = readBlock(logId, location, skipsLoader);
-                bytes = copyFrom(block, location);
+        while (isInSegment(locations, next, segment)) {
+            List<PackedRecord> block = readBlock(logId, locations.location(next), skipsLoader);
+            int read = readFrom(block, partition, locations, next, found);
+            if (read == 0) {
+                break;
             }
+            next += read;
+        }
+        return next - start;
+    }
+
+    private static boolean isInSegment(EntryLocations locations, int i, long segment) {
+        return i < locations.count()
+                && locations.entry(i) == null
+                && Location.segment(locations.location(i)) == segment;
+    }
+
+    /// Reads entries for as long as they are intact, and in a block.
+    ///
+    /// @return their number
+    private static int readFrom(
+            List<PackedRecord> block,
+            PartitionId partition,
+            EntryLocations locations,
+            int start,
+            List<Entry> found) {
+        long segment = Location.segment(locations.location(start));
+        int end = start;
+        while (isInSegment(locations, end, segment)
+                && PackedRecord.covers(block, Location.offset(locations.location(end)))) {
+            end++;
+        }
+        // Only a result with all entries of a block may keep it in memory.
+        boolean isShared = end - start == block.size();
+        for (int i = start; i < end; i++) {
+            ByteBuffer bytes = bytesOf(block, locations.location(i), isShared);
             Entry entry =
                     bytes == null
                             ? null
                             : decodeShortened(
-                                    partition,
-                                    bytes,
-                                    locations.length(next),
-                                    locations.index(next));
+                                    partition, bytes, locations.length(i), locations.index(i));
             if (entry == null) {
-                break;
+                return i - start;
             }
             found.add(entry);
         }
-        return next - start;
+        return end - start;
     }
 
     private List<PackedRecord> readBlock(int logId, long location, boolean skipsLoader) {
@@ -270,12 +296,15 @@ final class EntryReader {
         }
     }
 
-    /// {@return the bytes of an entry, which do not keep the rest of its block in memory}
-    private static @Nullable ByteBuffer copyFrom(List<PackedRecord> block, long location) {
+    /// {@return the bytes of an entry; unless they are shared, as a copy}
+    private static @Nullable ByteBuffer bytesOf(
+            List<PackedRecord> block, long location, boolean isShared) {
         for (PackedRecord record : block) {
             if (record.offset() == Location.offset(location)) {
                 int length = record.bytes().limit();
-                return ByteBuffer.allocate(length).put(0, record.bytes(), 0, length);
+                return isShared
+                        ? record.bytes().duplicate()
+                        : ByteBuffer.allocate(length).put(0, record.bytes(), 0, length);
             }
         }
         return null;
@@ -314,7 +343,7 @@ final class EntryReader {
         if (bytes != null) {
             return decode(partition, bytes, 0, length, index);
         }
-        ByteBuffer packed = copyFrom(readBlock(logId, location, false), location);
+        ByteBuffer packed = bytesOf(readBlock(logId, location, false), location, false);
         return packed == null ? null : decodeShortened(partition, packed, length, index);
     }
 

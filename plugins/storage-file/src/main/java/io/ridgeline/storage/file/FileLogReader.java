@@ -119,7 +119,7 @@ final class FileLogReader implements LogReader {
             index.evictRange(firstIndex, lastIndex, bucket.syncedEnd());
             EntryLocations locations = new EntryLocations(bytesMax);
             index.findEntries(Math.max(firstIndex, 1), lastIndex, locations);
-            return entries.read(partition, index.logId(), locations);
+            return entries.readStored(partition, index.logId(), locations);
         });
     }
 

@@ -11,7 +11,6 @@ import io.ridgeline.storage.file.packed.PackedRecord;
 import io.ridgeline.storage.file.segment.CompactedFile;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
-import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -23,14 +22,6 @@ final class SegmentFile {
     /// A longer read takes noticeable time even from the page cache.
     private static final int LOOKUP_BYTES_MAX = 8 << 10;
 
-    private record Block(int logId, List<PackedRecord> records) {
-        boolean covers(int wantedLogId, int offset) {
-            return logId == wantedLogId
-                    && records.getFirst().offset() <= offset
-                    && offset <= records.getLast().offset();
-        }
-    }
-
     final DiskFile file;
 
     /// Null unless the segment is compacted.
@@ -38,10 +29,6 @@ final class SegmentFile {
 
     /// Null unless the segment is packed.
     final @Nullable PackedFile packed;
-
-    /// The small block that was read last. Callers that go through a log entry by entry need it
-    /// again at once. Thousands of open files must not keep one each in memory.
-    private volatile WeakReference<@Nullable Block> lastBlock = new WeakReference<>(null);
 
     final Mapping mapping = new Mapping();
     volatile @Nullable MemorySegment mapped;
@@ -101,20 +88,10 @@ final class SegmentFile {
 
     /// @param skipsLoader see [SegmentFileCache#readBlock]
     List<PackedRecord> readBlock(int logId, int offset, boolean skipsLoader) throws IOException {
-        Block last = lastBlock.get();
-        if (last != null && last.covers(logId, offset)) {
-            return last.records;
-        }
-        List<PackedRecord> records =
-                packed == null
-                        ? List.of()
-                        : packed.through((to, at) -> readStored(to, at, skipsLoader))
-                                .blockWith(logId, offset);
-        // A large entry has a block for itself.
-        if (records.size() > 1) {
-            lastBlock = new WeakReference<>(new Block(logId, records));
-        }
-        return records;
+        return packed == null
+                ? List.of()
+                : packed.through((to, at) -> readStored(to, at, skipsLoader))
+                        .blockWith(logId, offset);
     }
 
     void prefetchDirectory(int logId, int offset) {

@@ -46,6 +46,8 @@ final class SegmentFileCache implements AutoCloseable {
     /// The open files, least recently used first.
     private final Map<Long, SegmentFile> files = new LinkedHashMap<>(16, 0.75f, true);
 
+    private final RecentBlocks recentBlocks = new RecentBlocks();
+
     private int filesMax = FILES_MIN;
     private boolean closed;
 
@@ -75,8 +77,22 @@ final class SegmentFileCache implements AutoCloseable {
     /// @param skipsLoader whether to touch the pages without asking for them first: in a scan, for
     ///   which the kernel should read ahead, and after a prefetch
     List<PackedRecord> readBlock(int logId, long location, boolean skipsLoader) throws IOException {
+        int offset = Location.offset(location);
         return read(
-                location, file -> file.readBlock(logId, Location.offset(location), skipsLoader));
+                location,
+                file -> {
+                    List<PackedRecord> block = recentBlocks.find(file, logId, offset);
+                    if (block == null) {
+                        block = file.readBlock(logId, offset, skipsLoader);
+                        recentBlocks.add(file, logId, block);
+                    }
+                    return block;
+                });
+    }
+
+    /// Has the next read of a log take its packed entries from the disk.
+    void evictBlock(int logId) {
+        recentBlocks.evict(logId);
     }
 
     boolean isWorthPrefetching() {
@@ -208,6 +224,7 @@ final class SegmentFileCache implements AutoCloseable {
         @Nullable SegmentFile old = files.remove(number);
         if (old != null) {
             old.isReplaced = true;
+            recentBlocks.evict(old);
             if (old.users == 0) {
                 old.close();
             }

@@ -8,8 +8,10 @@ import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.config.ConfigurationException;
 import io.ridgeline.spi.config.ProviderConfig;
 import io.ridgeline.spi.storage.Condition;
+import io.ridgeline.spi.storage.Direction;
 import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.LogBucket;
+import io.ridgeline.spi.storage.LogReader;
 import io.ridgeline.spi.storage.PartitionLog;
 import io.ridgeline.spi.storage.StorageException;
 import io.ridgeline.spi.tck.TestEntries;
@@ -31,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class PackingTest {
@@ -241,6 +244,61 @@ class PackingTest {
         pass(Duration.ZERO);
         assertThat(runCount()).isLessThan(8);
         assertThat(problems()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void pagesOfAnySizeHaveAllEntriesWhileLogsTakeTurns(Direction direction) {
+        pack();
+        boolean isForward = direction == Direction.FORWARD;
+        for (int pageBytes : new int[] {1, 700, 7_000, 20_000}) {
+            Map<PartitionId, List<Entry>> found =
+                    Map.of(P, new ArrayList<>(), OTHER, new ArrayList<>());
+            while (found.values().stream().anyMatch(entries -> entries.size() < 1_000)) {
+                found.forEach((partition, entries) -> {
+                    long next = isForward ? entries.size() : 999 - entries.size();
+                    if (entries.size() < 1_000) {
+                        LogReader reader = bucket.open(partition).reader();
+                        entries.addAll(reader.transactions(next, direction, 1_000, pageBytes));
+                    }
+                });
+            }
+
+            assertThat(TestEntries.bytes(found.get(P)))
+                    .isEqualTo(TestEntries.bytes(isForward ? written : written.reversed()));
+            assertThat(TestEntries.bytes(found.get(OTHER)))
+                    .isEqualTo(TestEntries.bytes(isForward ? others : others.reversed()));
+        }
+    }
+
+    @Test
+    void aResultKeepsOnlyWholeBlocksInMemory() {
+        pack();
+        LogReader reader = bucket.open(P).reader();
+        for (int count : new int[] {1, 2, 20, 150}) {
+            List<Entry> found = reader.entries(10, 9 + count, 1 << 30);
+
+            int held =
+                    found.stream()
+                            .map(entry -> entry.encoded().array())
+                            .distinct()
+                            .mapToInt(array -> array.length)
+                            .sum();
+            int needed = found.stream().mapToInt(Entry::lengthBytes).sum();
+            assertThat(held).as("%d entries", count).isBetween(needed, needed * 11 / 10);
+        }
+    }
+
+    @Test
+    void aCheckFindsDamageInABlockThatWasJustRead() {
+        disk.shareMappings();
+        pack();
+        LogReader reader = bucket.open(P).reader();
+        assertThat(reader.storedEntries(51, 51, 1)).hasSize(1);
+
+        damageBlockOf(written.get(50));
+
+        assertThat(reader.storedEntries(51, 51, 1)).isEmpty();
     }
 
     @Test

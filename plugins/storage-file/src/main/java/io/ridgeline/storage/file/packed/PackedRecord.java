@@ -15,6 +15,13 @@ import java.util.List;
 public record PackedRecord(int offset, ByteBuffer bytes) {
     private static final int VARINT_BYTES_MAX = 5;
 
+    /// {@return whether an offset lies within the records of a block}
+    public static boolean covers(List<PackedRecord> block, int offset) {
+        return !block.isEmpty()
+                && block.getFirst().offset <= offset
+                && offset <= block.getLast().offset;
+    }
+
     /// {@return the content of a block}
     ///
     /// @param records in the order of their offsets

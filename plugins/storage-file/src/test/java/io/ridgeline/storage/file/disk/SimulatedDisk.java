@@ -78,6 +78,7 @@ public final class SimulatedDisk implements Disk {
     private final Map<String, List<NameChange>> unsyncedNames = new HashMap<>();
     private final TreeSet<String> locks = new TreeSet<>();
     private long capacityBytes = Long.MAX_VALUE;
+    private boolean copiesMappings = true;
     private long nanos;
     private long operations;
     private long faultAt = -1;
@@ -140,6 +141,11 @@ public final class SimulatedDisk implements Disk {
             inode.durable[(int) offset] ^= (byte) mask;
         }
         return true;
+    }
+
+    /// Has new mappings show later [flips][#flip], as long as their file keeps its length.
+    public void shareMappings() {
+        copiesMappings = false;
     }
 
     /// {@return the length of a file; −1 if it does not exist}
@@ -494,7 +500,8 @@ public final class SimulatedDisk implements Disk {
         @Override
         public MemorySegment map(Arena arena) {
             check();
-            return MemorySegment.ofArray(inode.bytes.clone()).asReadOnly();
+            return MemorySegment.ofArray(copiesMappings ? inode.bytes.clone() : inode.bytes)
+                    .asReadOnly();
         }
 
         @Override
