@@ -23,6 +23,8 @@ final class AgedGrowthTable {
     /// After its first loads, each size has the same share of its streams loaded.
     private static final int LOADS_PER_MILLION = 200;
 
+    private static final String PACK_AT_ONCE = "-Dridgeline.storage.file.pack-after=1s";
+
     private final Path root;
     private final Path folder;
     private final Random random = new Random(2);
@@ -66,7 +68,8 @@ final class AgedGrowthTable {
                 AlternatingAppends.measure(
                         root,
                         store(copy, sizes.first()),
-                        store(folder.resolve("data"), sizes.last()));
+                        store(folder.resolve("data"), sizes.last()),
+                        PACK_AT_ONCE);
         return table
                 + "%nBulk appends per second, in turns: %,.0f at %d million, and %,.0f at %d million.%n"
                         .formatted(
@@ -84,9 +87,7 @@ final class AgedGrowthTable {
     ///
     /// @return the appends per second in the last fifth of the new events
     private double fill(AgedStore store, int firstStream) throws IOException {
-        try (RidgelineCluster node =
-                        new RidgelineCluster(
-                                root, folder, 1, 0, 0, "-Dridgeline.storage.file.pack-after=1s");
+        try (RidgelineCluster node = new RidgelineCluster(root, folder, 1, 0, 0, PACK_AT_ONCE);
                 RidgelineClient client = node.connect()) {
             int measuredStreams = (store.streams() - firstStream) / 5;
             fill(store, client, firstStream, store.streams() - measuredStreams);

@@ -6,47 +6,70 @@ import io.ridgeline.benchmarks.process.PageCache;
 import io.ridgeline.client.RidgelineClient;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Objects;
 
 /// The rates of bulk appends to two stores, whose nodes start with an empty page cache and take
 /// turns. So a machine that changes its speed affects both alike.
+///
+/// Each node is frozen between its turns, so its merges and its packing slow down only its own
+/// appends.
 record AlternatingAppends(double smallPerSecond, double largePerSecond) {
     private static final int WARM_UP_TURNS = 3;
-    private static final int TURNS = 16;
+    private static final int TURNS = 30;
     private static final int TURN_STREAMS = 10_000;
 
     /// Appends to new streams. The folder of each store must be named `data`.
-    static AlternatingAppends measure(Path root, AgedStore small, AgedStore large)
-            throws IOException {
-        long smallNanos = 0;
-        long largeNanos = 0;
-        try (RidgelineCluster smallNode = startCold(root, small);
-                RidgelineCluster largeNode = startCold(root, large);
-                RidgelineClient smallClient = smallNode.connect();
-                RidgelineClient largeClient = largeNode.connect()) {
-            for (int turn = 0; turn < WARM_UP_TURNS + TURNS; turn++) {
-                int firstStream = large.streams() + turn * TURN_STREAMS;
-                long smallTurn = nanosToFill(small, smallClient, firstStream);
-                long largeTurn = nanosToFill(large, largeClient, firstStream);
-                if (turn >= WARM_UP_TURNS) {
-                    smallNanos += smallTurn;
-                    largeNanos += largeTurn;
-                }
+    ///
+    /// @param options further options of the nodes
+    static AlternatingAppends measure(
+            Path root, AgedStore small, AgedStore large, String... options) throws IOException {
+        try (Writer smallWriter = new Writer(root, small, options);
+                Writer largeWriter = new Writer(root, large, options)) {
+            Turns.take("warm-up", WARM_UP_TURNS, smallWriter, largeWriter);
+            List<List<Measurement>> turns =
+                    Turns.takeAll("small, large", TURNS, smallWriter, largeWriter);
+            return new AlternatingAppends(overall(turns.getFirst()), overall(turns.getLast()));
+        }
+    }
+
+    /// {@return the rate over turns of equal size} A median would hide those with a merge.
+    private static double overall(List<Measurement> turns) {
+        return turns.size() / turns.stream().mapToDouble(turn -> 1 / turn.perSecond()).sum();
+    }
+
+    private static final class Writer implements Turns.Side, AutoCloseable {
+        private final AgedStore store;
+        private final RidgelineCluster node;
+        private final RidgelineClient client;
+        private int nextStream;
+
+        Writer(Path root, AgedStore store, String... options) throws IOException {
+            this.store = store;
+            nextStream = store.streams();
+            PageCache.drop(store.data());
+            Path folder = Objects.requireNonNull(store.data().getParent());
+            node = new RidgelineCluster(root, folder, 1, 0, 0, options);
+            client = node.connect();
+        }
+
+        @Override
+        public Measurement measure(int round) throws IOException {
+            node.signal("CONT");
+            long began = System.nanoTime();
+            store.fill(client, nextStream, nextStream + TURN_STREAMS);
+            double seconds = (System.nanoTime() - began) / 1e9;
+            node.signal("STOP");
+            nextStream += TURN_STREAMS;
+            return new Measurement(TURN_STREAMS * STREAM_EVENTS / seconds, 0);
+        }
+
+        @Override
+        public void close() throws IOException {
+            try (node;
+                    client) {
+                node.signal("CONT");
             }
         }
-        double events = TURNS * TURN_STREAMS * STREAM_EVENTS;
-        return new AlternatingAppends(events * 1e9 / smallNanos, events * 1e9 / largeNanos);
-    }
-
-    private static RidgelineCluster startCold(Path root, AgedStore store) throws IOException {
-        PageCache.drop(store.data());
-        return new RidgelineCluster(
-                root, Objects.requireNonNull(store.data().getParent()), 1, 0, 0);
-    }
-
-    private static long nanosToFill(AgedStore store, RidgelineClient client, int firstStream) {
-        long began = System.nanoTime();
-        store.fill(client, firstStream, firstStream + TURN_STREAMS);
-        return System.nanoTime() - began;
     }
 }

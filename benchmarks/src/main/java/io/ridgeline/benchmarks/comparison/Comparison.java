@@ -543,9 +543,9 @@ public final class Comparison implements Callable<Integer> {
         try {
             Processes.pause(Duration.ofSeconds(warmUpSeconds + 5L));
             for (int turn = 0; turn < turns; turn++) {
-                signal(caller, "STOP");
+                Processes.signal(caller, "STOP");
                 theirs[turn] = postgres.append(1, turn + 1).perSecond();
-                signal(caller, "CONT");
+                Processes.signal(caller, "CONT");
                 Processes.pause(Duration.ofMillis(300));
                 double before = ridgeline.counter(RidgelineCluster.APPENDS);
                 long began = System.nanoTime();
@@ -557,7 +557,7 @@ public final class Comparison implements Callable<Integer> {
                         turn + 1, theirs[turn], ours[turn]);
             }
         } finally {
-            signal(caller, "CONT");
+            Processes.signal(caller, "CONT");
             Processes.stop(caller);
         }
         double[] each = new double[turns];
@@ -566,10 +566,6 @@ public final class Comparison implements Callable<Integer> {
         ratios.put("1 caller, median of the ratios", "%.2f".formatted(Measurement.median(each)));
         double mean = Math.exp(Arrays.stream(each).map(Math::log).average().orElseThrow());
         ratios.put("1 caller, geometric mean of the ratios", "%.2f".formatted(mean));
-    }
-
-    private static void signal(Process process, String signal) throws IOException {
-        Processes.run(List.of("kill", "-" + signal, Long.toString(process.pid())));
     }
 
     private void putRatio(String name, double[] ours, double[] theirs) {

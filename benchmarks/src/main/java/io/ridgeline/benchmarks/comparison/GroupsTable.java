@@ -215,7 +215,7 @@ final class GroupsTable {
             CountDownLatch seen = new CountDownLatch(1);
             try (GroupMember _ = client.group(name).start(_ -> seen.countDown())) {
                 long began = System.nanoTime();
-                Processes.run(List.of("kill", "-" + signal, Long.toString(victim.pid())));
+                Processes.signal(victim, signal);
                 client.append(name + "-1").event("Measured", "{}").send();
                 await(seen);
                 longest = Math.max(longest, (System.nanoTime() - began) / 1e9);

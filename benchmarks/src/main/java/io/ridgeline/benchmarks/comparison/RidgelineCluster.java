@@ -156,6 +156,11 @@ final class RidgelineCluster implements RatedContender {
                 .sum();
     }
 
+    /// Sends a signal to a single node.
+    void signal(String signal) throws IOException {
+        Processes.signal(process, signal);
+    }
+
     /// {@return the CPU time that all nodes have taken so far}
     double cpuSeconds() {
         ProcessHandle main = process.toHandle();

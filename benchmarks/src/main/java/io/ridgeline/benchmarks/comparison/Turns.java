@@ -17,6 +17,12 @@ final class Turns {
 
     /// {@return the medians of each side}
     static List<Measurement> take(String names, int turns, Side... sides) throws IOException {
+        return takeAll(names, turns, sides).stream().map(Measurement::median).toList();
+    }
+
+    /// {@return all measurements of each side}
+    static List<List<Measurement>> takeAll(String names, int turns, Side... sides)
+            throws IOException {
         List<List<Measurement>> results = new ArrayList<>();
         for (int i = 0; i < sides.length; i++) {
             results.add(new ArrayList<>());
@@ -28,6 +34,6 @@ final class Turns {
         }
         // Standard output has nothing but the table.
         System.err.println(names + ": " + results);
-        return results.stream().map(Measurement::median).toList();
+        return results;
     }
 }

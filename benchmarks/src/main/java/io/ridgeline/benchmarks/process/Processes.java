@@ -65,6 +65,11 @@ public final class Processes {
         return process.info().totalCpuDuration().orElse(Duration.ZERO).toNanos() / 1e9;
     }
 
+    /// Sends a signal, such as `STOP`, to a program.
+    public static void signal(Process process, String signal) throws IOException {
+        run(List.of("kill", "-" + signal, Long.toString(process.pid())));
+    }
+
     /// Terminates a program and waits for its end.
     public static void stop(Process process) {
         process.destroy();
