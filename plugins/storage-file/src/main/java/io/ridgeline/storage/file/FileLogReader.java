@@ -287,7 +287,7 @@ final class FileLogReader implements LogReader {
         return repair == null ? List.of(location) : List.of(location, repair.location());
     }
 
-    /// {@return a synced entry, as the disk has it}
+    /// {@return a synced entry, as its segment has it}
     ///
     /// @throws StorageException of kind `DAMAGED`, or `REMOVED` if it was truncated
     Entry storedEntry(long entryIndex) {

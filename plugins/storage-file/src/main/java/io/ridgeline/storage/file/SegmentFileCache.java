@@ -224,9 +224,8 @@ final class SegmentFileCache implements AutoCloseable {
         @Nullable SegmentFile old = files.remove(number);
         if (old != null) {
             old.isReplaced = true;
-            recentBlocks.evict(old);
             if (old.users == 0) {
-                old.close();
+                close(old);
             }
         }
     }
@@ -279,7 +278,7 @@ final class SegmentFileCache implements AutoCloseable {
         while (files.size() >= filesMax && eldest.hasNext()) {
             SegmentFile file = eldest.next();
             if (file.users == 0) {
-                file.close();
+                close(file);
                 eldest.remove();
             }
         }
@@ -289,9 +288,15 @@ final class SegmentFileCache implements AutoCloseable {
     private synchronized boolean release(SegmentFile file) {
         file.users--;
         if ((closed || file.isReplaced || file.isInDoubt) && file.users == 0) {
-            file.close();
+            close(file);
         }
         return file.isReplaced;
+    }
+
+    private void close(SegmentFile file) {
+        // Its block may have content that is about to be destroyed.
+        recentBlocks.evict(file);
+        file.close();
     }
 
     @Override
@@ -299,7 +304,7 @@ final class SegmentFileCache implements AutoCloseable {
         closed = true;
         for (SegmentFile file : files.values()) {
             if (file.users == 0) {
-                file.close();
+                close(file);
             }
         }
     }

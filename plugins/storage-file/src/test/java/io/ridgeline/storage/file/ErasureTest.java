@@ -248,6 +248,22 @@ class ErasureTest {
 
     private final Store store = new Store();
 
+    @Test
+    void aBlockThatWasJustReadIsNotServedAfterItsErasure() {
+        store.fill(3);
+        long index = store.appendSecret().index();
+        store.fillSegment();
+        store.fill(3);
+        store.pack();
+        assertThat(store.log().reader().entries(index, index, 1).getFirst().isErased()).isFalse();
+
+        store.erase();
+        store.finish();
+
+        assertThat(store.isDone()).isTrue();
+        assertThat(store.log().reader().entries(index, index, 1).getFirst().isErased()).isTrue();
+    }
+
     @org.junit.jupiter.api.Tag("ci")
     @ParameterizedTest
     @CsvSource({"POWER_LOSS,false", "KILL,false", "ERROR,false", "POWER_LOSS,true", "FULL,true"})

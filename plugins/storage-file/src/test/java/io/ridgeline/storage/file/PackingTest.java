@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
@@ -127,17 +128,25 @@ class PackingTest {
         return StandardCharsets.ISO_8859_1.decode(entry.encoded()).toString().substring(8);
     }
 
-    /// {@return the entries of the block with an entry, which is damaged now}
-    private List<Entry> damageBlockOf(Entry entry) {
-        Map.Entry<Integer, byte[]> block =
-                Frames.in(disk.bytes(first())).entrySet().stream()
-                        .filter(frame -> text(frame.getValue()).contains(text(entry)))
-                        .findFirst()
-                        .orElseThrow();
-        disk.flip(first(), block.getKey() + 50L, 1);
+    /// {@return the position and the content of the block with an entry}
+    private Map.Entry<Integer, byte[]> blockOf(Entry entry) {
+        return Frames.in(disk.bytes(first())).entrySet().stream()
+                .filter(frame -> text(frame.getValue()).contains(text(entry)))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private List<Entry> entriesOf(Map.Entry<Integer, byte[]> block) {
         return written.stream()
                 .filter(each -> text(block.getValue()).contains(text(each)))
                 .toList();
+    }
+
+    /// {@return the entries of the block with an entry, which is damaged now}
+    private List<Entry> damageBlockOf(Entry entry) {
+        Map.Entry<Integer, byte[]> block = blockOf(entry);
+        disk.flip(first(), block.getKey() + 50L, 1);
+        return entriesOf(block);
     }
 
     @Test
@@ -252,8 +261,9 @@ class PackingTest {
         pack();
         boolean isForward = direction == Direction.FORWARD;
         for (int pageBytes : new int[] {1, 700, 7_000, 20_000}) {
-            Map<PartitionId, List<Entry>> found =
-                    Map.of(P, new ArrayList<>(), OTHER, new ArrayList<>());
+            List<Entry> own = new ArrayList<>();
+            List<Entry> other = new ArrayList<>();
+            Map<PartitionId, List<Entry>> found = new TreeMap<>(Map.of(P, own, OTHER, other));
             while (found.values().stream().anyMatch(entries -> entries.size() < 1_000)) {
                 found.forEach((partition, entries) -> {
                     long next = isForward ? entries.size() : 999 - entries.size();
@@ -264,9 +274,9 @@ class PackingTest {
                 });
             }
 
-            assertThat(TestEntries.bytes(found.get(P)))
+            assertThat(TestEntries.bytes(own))
                     .isEqualTo(TestEntries.bytes(isForward ? written : written.reversed()));
-            assertThat(TestEntries.bytes(found.get(OTHER)))
+            assertThat(TestEntries.bytes(other))
                     .isEqualTo(TestEntries.bytes(isForward ? others : others.reversed()));
         }
     }
@@ -278,15 +288,29 @@ class PackingTest {
         for (int count : new int[] {1, 2, 20, 150}) {
             List<Entry> found = reader.entries(10, 9 + count, 1 << 30);
 
-            int held =
-                    found.stream()
-                            .map(entry -> entry.encoded().array())
-                            .distinct()
-                            .mapToInt(array -> array.length)
-                            .sum();
+            int held = arraysOf(found).stream().mapToInt(array -> array.length).sum();
             int needed = found.stream().mapToInt(Entry::lengthBytes).sum();
             assertThat(held).as("%d entries", count).isBetween(needed, needed * 11 / 10);
         }
+    }
+
+    @Test
+    void readsOfAWholeBlockShareIt() {
+        pack();
+        LogReader reader = bucket.open(P).reader();
+        List<Entry> block = entriesOf(blockOf(written.get(50)));
+        long firstIndex = block.getFirst().index();
+
+        List<Entry> found = new ArrayList<>();
+        found.addAll(reader.entries(firstIndex, block.getLast().index(), 1 << 30));
+        found.addAll(reader.entries(firstIndex, block.getLast().index(), 1 << 30));
+
+        assertThat(found).hasSize(2 * block.size());
+        assertThat(arraysOf(found)).hasSize(1);
+    }
+
+    private static List<byte[]> arraysOf(List<Entry> entries) {
+        return entries.stream().map(entry -> entry.encoded().array()).distinct().toList();
     }
 
     @Test
@@ -298,7 +322,9 @@ class PackingTest {
 
         damageBlockOf(written.get(50));
 
+        assertThat(reader.entries(51, 51, 1)).hasSize(1);
         assertThat(reader.storedEntries(51, 51, 1)).isEmpty();
+        assertThat(bucket.open(P).repair(written.get(50))).isTrue();
     }
 
     @Test

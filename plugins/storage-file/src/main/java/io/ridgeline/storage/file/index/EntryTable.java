@@ -54,7 +54,7 @@ final class EntryTable implements AutoCloseable {
                 return lastIndex;
             }
             double share = (double) (sequence - firstSequence) / (nextSequence - firstSequence);
-            return firstIndex + (long) (share * (lastIndex - firstIndex));
+            return firstIndex + (long) (share * (lastIndex - firstIndex + 1));
         }
     }
 
@@ -204,7 +204,7 @@ final class EntryTable implements AutoCloseable {
         int place = Arrays.binarySearch(logIds, range.logId);
         long low = blockNumber(place, range.firstIndex);
         long high = blockNumber(place, range.lastIndex);
-        long probe = blockNumber(place, range.estimateIndex(sequence));
+        long probe = Math.max(low + 1, blockNumber(place, range.estimateIndex(sequence)));
         for (long step = 1; low < high; step = Math.min(2 * step, high - low)) {
             if (probe <= low || probe > high) {
                 probe = (low + high + 1) >>> 1;
