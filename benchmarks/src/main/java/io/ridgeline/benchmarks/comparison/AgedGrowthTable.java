@@ -71,7 +71,7 @@ final class AgedGrowthTable {
                         store(folder.resolve("data"), sizes.last()),
                         PACK_AT_ONCE);
         return table
-                + "%nBulk appends per second, in turns: %,.0f at %d million, and %,.0f at %d million.%n"
+                + "%nBulk appends per second, in turns: %,.0f from %d million on, and %,.0f from %d million on.%n"
                         .formatted(
                                 appends.smallPerSecond(),
                                 sizes.first(),

@@ -50,6 +50,8 @@ record AlternatingAppends(double smallPerSecond, double largePerSecond) {
             PageCache.drop(store.data());
             Path folder = Objects.requireNonNull(store.data().getParent());
             node = new RidgelineCluster(root, folder, 1, 0, 0, options);
+            // A frozen node would not react to the signal that ends this process.
+            Runtime.getRuntime().addShutdownHook(new Thread(node::kill));
             client = node.connect();
         }
 

@@ -161,6 +161,11 @@ final class RidgelineCluster implements RatedContender {
         Processes.signal(process, signal);
     }
 
+    /// Ends a single node at once, unless it has ended.
+    void kill() {
+        process.destroyForcibly();
+    }
+
     /// {@return the CPU time that all nodes have taken so far}
     double cpuSeconds() {
         ProcessHandle main = process.toHandle();
