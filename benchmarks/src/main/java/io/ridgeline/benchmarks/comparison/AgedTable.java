@@ -13,14 +13,17 @@ import io.ridgeline.client.Erase;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Random;
 
 /// Measures an [AgedStore] before and after its segments are packed, and compares it with
 /// PostgreSQL while nothing is cached.
 final class AgedTable {
+    private static final String UNPACKED_COPY = "unpacked";
     private static final int FIRST_ERASED = WARM_UP_STREAMS;
     private static final int LATER_ERASURES = 8;
     private static final Duration LATENCY_TIME = Duration.ofSeconds(15);
@@ -36,7 +39,7 @@ final class AgedTable {
     private final StringBuilder table = new StringBuilder();
 
     /// The speed of reads from the page cache.
-    private record Warm(double loadMicros, double eventsPerSecond, long bytesPerEvent) {}
+    private record Warm(double loadMicros, long bytesPerEvent) {}
 
     /// @param folder an empty directory that the user `postgres` can access
     AgedTable(Path root, Path folder, int millions, boolean hasTags) {
@@ -58,6 +61,8 @@ final class AgedTable {
                     "Filled at %,.0f appends per second.%n",
                     millions * 1e15 / (System.nanoTime() - began));
         }
+        Path copy = Files.createDirectory(folder.resolve(UNPACKED_COPY)).resolve("data");
+        Processes.run(List.of("cp", "-Rp", store.data().toString(), copy.toString()));
         // In the same process, no segment is old enough at first, and then all are.
         store.setWrittenAt(Instant.now().plus(Duration.ofDays(1)));
         Warm packed;
@@ -94,6 +99,7 @@ final class AgedTable {
         store.awaitPacking();
         double packingSeconds = (System.nanoTime() - began) / 1e9;
         Warm packed = warm(client);
+        AlternatingReplays replays = compareReplays(client);
         row("| %d million events, cached | not packed | packed |", millions);
         row("| --- | --- | --- |");
         row(
@@ -104,7 +110,7 @@ final class AgedTable {
                 unpacked.loadMicros, packed.loadMicros);
         row(
                 "| events replayed per second | %,.0f | %,.0f |%n",
-                unpacked.eventsPerSecond, packed.eventsPerSecond);
+                replays.unpackedPerSecond(), replays.packedPerSecond());
         row("| work | time | written | p99 of %,.0f commands per second |", commands.perSecond());
         row("| --- | --- | --- | --- |");
         row("| none | | | %.1f ms |", usualMillis);
@@ -118,6 +124,19 @@ final class AgedTable {
                 "| a later one, without commands | %.1f s | %.1f MB | |%n",
                 (System.nanoTime() - began) / 1e9, (node.bytesWritten() - written) / 1e6);
         return packed;
+    }
+
+    /// Compares replays with those of the copy from before the packing, and deletes that copy.
+    private AlternatingReplays compareReplays(RidgelineClient packed) throws IOException {
+        Path copy = folder.resolve(UNPACKED_COPY);
+        try (RidgelineCluster node =
+                        new RidgelineCluster(
+                                root, copy, 1, 0, 0, "-Dridgeline.storage.file.pack-after=off");
+                RidgelineClient unpacked = node.connect()) {
+            return AlternatingReplays.measure(unpacked, packed, store.streams() * STREAM_EVENTS);
+        } finally {
+            Processes.delete(copy);
+        }
     }
 
     /// Erases streams one after the other, while commands run.
@@ -150,14 +169,11 @@ final class AgedTable {
 
     private Warm warm(RidgelineClient client) throws IOException {
         long bytes = store.bytes();
-        long events = count(client, Source.all());
-        long began = System.nanoTime();
-        require(events, count(client, Source.all()));
-        double perSecond = events * 1e9 / (System.nanoTime() - began);
+        // Fills the page cache.
+        count(client, Source.all());
         StreamLoadCost.measure(client, random, store.streams(), WARM_LOADS);
         return new Warm(
                 StreamLoadCost.measure(client, random, store.streams(), WARM_LOADS).micros(),
-                perSecond,
                 // The events of the commands are tiny, so they do not count.
                 bytes / ((long) store.streams() * STREAM_EVENTS));
     }

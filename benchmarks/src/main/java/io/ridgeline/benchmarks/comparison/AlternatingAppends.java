@@ -29,13 +29,10 @@ record AlternatingAppends(double smallPerSecond, double largePerSecond) {
             Turns.take("warm-up", WARM_UP_TURNS, smallWriter, largeWriter);
             List<List<Measurement>> turns =
                     Turns.takeAll("small, large", TURNS, smallWriter, largeWriter);
-            return new AlternatingAppends(overall(turns.getFirst()), overall(turns.getLast()));
+            return new AlternatingAppends(
+                    Measurement.overallRate(turns.getFirst()),
+                    Measurement.overallRate(turns.getLast()));
         }
-    }
-
-    /// {@return the rate over turns of equal size} A median would hide those with a merge.
-    private static double overall(List<Measurement> turns) {
-        return turns.size() / turns.stream().mapToDouble(turn -> 1 / turn.perSecond()).sum();
     }
 
     private static final class Writer implements Turns.Side, AutoCloseable {

@@ -54,6 +54,12 @@ record Measurement(double perSecond, Latency latency, double cpuSeconds) {
         return new Measurement(perSecond, latency, seconds / events * 100_000);
     }
 
+    /// {@return the rate over runs of equally many events} Unlike a median, it counts slow runs in
+    /// full.
+    static double overallRate(List<Measurement> runs) {
+        return runs.size() / runs.stream().mapToDouble(run -> 1 / run.perSecond).sum();
+    }
+
     /// {@return the median of each number}
     static Measurement median(List<Measurement> runs) {
         return new Measurement(
