@@ -3,12 +3,10 @@ package io.ridgeline.benchmarks.comparison;
 import static io.ridgeline.benchmarks.comparison.AgedStore.STREAM_EVENTS;
 
 import io.ridgeline.benchmarks.process.PageCache;
-import io.ridgeline.benchmarks.process.Processes;
 import io.ridgeline.client.RidgelineClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Random;
 import java.util.SortedSet;
 
@@ -61,7 +59,7 @@ final class AgedGrowthTable {
             System.err.print(row);
             table.append(row);
             if (millions == sizes.first()) {
-                Processes.run(List.of("cp", "-Rp", store.data().toString(), copy.toString()));
+                store.copyTo(copy);
             }
         }
         AlternatingAppends appends =

@@ -93,6 +93,11 @@ record AgedStore(Path data, int streams, boolean hasTags) {
         return new UUID(random.nextLong(), random.nextLong());
     }
 
+    /// Copies the store, whose node must be stopped. The segments keep their age.
+    void copyTo(Path copy) throws IOException {
+        Processes.run(List.of("cp", "-Rp", data.toString(), copy.toString()));
+    }
+
     /// Sets the time from which the node counts the age of each segment.
     void setWrittenAt(Instant time) throws IOException {
         for (Path segment : segments()) {

@@ -17,7 +17,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Random;
 
 /// Measures an [AgedStore] before and after its segments are packed, and compares it with
@@ -61,8 +60,7 @@ final class AgedTable {
                     "Filled at %,.0f appends per second.%n",
                     millions * 1e15 / (System.nanoTime() - began));
         }
-        Path copy = Files.createDirectory(folder.resolve(UNPACKED_COPY)).resolve("data");
-        Processes.run(List.of("cp", "-Rp", store.data().toString(), copy.toString()));
+        store.copyTo(Files.createDirectory(folder.resolve(UNPACKED_COPY)).resolve("data"));
         // In the same process, no segment is old enough at first, and then all are.
         store.setWrittenAt(Instant.now().plus(Duration.ofDays(1)));
         Warm packed;
@@ -169,8 +167,8 @@ final class AgedTable {
 
     private Warm warm(RidgelineClient client) throws IOException {
         long bytes = store.bytes();
-        // Fills the page cache.
-        count(client, Source.all());
+        long events = count(client, Source.all());
+        require(events, count(client, Source.all()));
         StreamLoadCost.measure(client, random, store.streams(), WARM_LOADS);
         return new Warm(
                 StreamLoadCost.measure(client, random, store.streams(), WARM_LOADS).micros(),
