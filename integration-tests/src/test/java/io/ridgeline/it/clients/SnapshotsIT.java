@@ -318,8 +318,11 @@ class SnapshotsIT {
                             busy.execute(stream, _ -> List.of(event("")));
                         }
                     });
-            admin.erasures().erase(Erase.tag("person", stream));
-            isErased.set(true);
+            try {
+                admin.erasures().erase(Erase.tag("person", stream));
+            } finally {
+                isErased.set(true);
+            }
             commands.join();
         }
 

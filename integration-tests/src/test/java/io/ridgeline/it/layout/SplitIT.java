@@ -202,9 +202,12 @@ class SplitIT {
                                             () -> writeUntil(isDone, node),
                                             Thread::startVirtualThread))
                             .toList();
-            client.operations().changeLayout(LayoutChange.split(0));
-            awaitSettled(3);
-            isDone.set(true);
+            try {
+                client.operations().changeLayout(LayoutChange.split(0));
+                awaitSettled(3);
+            } finally {
+                isDone.set(true);
+            }
             writers.forEach(CompletableFuture::join);
         }
 

@@ -149,10 +149,15 @@ class MemoryIT {
                             }
                         });
             }
-            for (int i = 0; i < 100; i++) {
-                appendSmall(5);
+            try {
+                for (int i = 0; i < 100; i++) {
+                    // Less than the request timeout, which would end the other requests.
+                    appendSmall(20);
+                }
+            } finally {
+                // Closing the executor waits for its threads, also after an interrupt.
+                done.set(true);
             }
-            done.set(true);
         }
     }
 

@@ -90,12 +90,15 @@ class DatabaseFailureTest {
                             // Writes the last events.
                         }
                     });
-            for (int round = 0; round < 3; round++) {
+            try {
+                for (int round = 0; round < 3; round++) {
+                    awaitMore(synced, writer);
+                    incident.happen(settings);
+                }
                 awaitMore(synced, writer);
-                incident.happen(settings);
+            } finally {
+                stopping.set(true);
             }
-            awaitMore(synced, writer);
-            stopping.set(true);
             writer.get(1, TimeUnit.MINUTES);
         }
         assertThat(new PostgresStorageProvider().verify(TestStorage.context(settings)).problems())
