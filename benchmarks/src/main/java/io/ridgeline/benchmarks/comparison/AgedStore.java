@@ -36,13 +36,18 @@ record AgedStore(Path data, int streams, boolean hasTags) {
                     "AddressChanged",
                     "PaymentAuthorized",
                     "OrderShipped");
+    private static final String STREAM_PREFIX = "order-";
     private static final String PACKED_MAGIC = "RLP1";
 
     /// The open segment and the next one.
     private static final int UNPACKED_SEGMENTS = 2;
 
     static String stream(int number) {
-        return "order-" + number;
+        return STREAM_PREFIX + number;
+    }
+
+    static boolean isInFilledStream(RecordedEvent event) {
+        return event.stream().startsWith(STREAM_PREFIX);
     }
 
     void fill(RidgelineClient client) {

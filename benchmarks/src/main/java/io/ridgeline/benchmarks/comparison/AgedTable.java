@@ -3,7 +3,6 @@ package io.ridgeline.benchmarks.comparison;
 import static io.ridgeline.benchmarks.comparison.AgedStore.STREAM_EVENTS;
 import static io.ridgeline.benchmarks.comparison.AgedStore.count;
 import static io.ridgeline.benchmarks.comparison.AgedStore.require;
-import static io.ridgeline.benchmarks.comparison.StreamLoadCost.WARM_LOADS;
 import static io.ridgeline.benchmarks.comparison.StreamLoadCost.WARM_UP_STREAMS;
 
 import com.google.errorprone.annotations.FormatMethod;
@@ -34,11 +33,7 @@ final class AgedTable {
     private final Path folder;
     private final int millions;
     private final AgedStore store;
-    private final Random random = new Random(2);
     private final StringBuilder table = new StringBuilder();
-
-    /// The speed of reads from the page cache.
-    private record Warm(double loadMicros, long bytesPerEvent) {}
 
     /// @param folder an empty directory that the user `postgres` can access
     AgedTable(Path root, Path folder, int millions, boolean hasTags) {
@@ -63,14 +58,14 @@ final class AgedTable {
         store.copyTo(Files.createDirectory(folder.resolve(UNPACKED_COPY)).resolve("data"));
         // In the same process, no segment is old enough at first, and then all are.
         store.setWrittenAt(Instant.now().plus(Duration.ofDays(1)));
-        Warm packed;
+        long packedBytes;
         try (RidgelineCluster node =
                         new RidgelineCluster(
                                 root, folder, 1, 0, 0, "-Dridgeline.storage.file.pack-after=1s");
                 RidgelineClient client = node.connect()) {
-            packed = measurePacking(node, client);
+            packedBytes = measurePacking(node, client);
         }
-        measureCold(packed.bytesPerEvent);
+        measureCold(packedBytes);
         return table.toString();
     }
 
@@ -82,8 +77,9 @@ final class AgedTable {
         table.append(line).append('\n');
     }
 
-    private Warm measurePacking(RidgelineCluster node, RidgelineClient client) throws IOException {
-        Warm unpacked = warm(client);
+    /// {@return the bytes on disk for a packed event}
+    private long measurePacking(RidgelineCluster node, RidgelineClient client) throws IOException {
+        long unpackedBytes = bytesPerEvent();
         // The first such calls make this JVM compile gRPC again, which would delay the commands.
         require(
                 STREAM_EVENTS,
@@ -96,19 +92,17 @@ final class AgedTable {
         double packingMillis = commands.p99Millis(PacedCommands.until(LATENCY_TIME));
         store.awaitPacking();
         double packingSeconds = (System.nanoTime() - began) / 1e9;
-        Warm packed = warm(client);
-        AlternatingReplays replays = compareReplays(client);
+        long packedBytes = bytesPerEvent();
+        AlternatingReads reads = compareReads(client);
         row("| %d million events, cached | not packed | packed |", millions);
         row("| --- | --- | --- |");
-        row(
-                "| bytes on disk for an event | %d | %d |",
-                unpacked.bytesPerEvent, packed.bytesPerEvent);
+        row("| bytes on disk for an event | %d | %d |", unpackedBytes, packedBytes);
         row(
                 "| time to load a stream | %.0f µs | %.0f µs |",
-                unpacked.loadMicros, packed.loadMicros);
+                reads.unpacked().loadMicros(), reads.packed().loadMicros());
         row(
                 "| events replayed per second | %,.0f | %,.0f |%n",
-                replays.unpackedPerSecond(), replays.packedPerSecond());
+                reads.unpacked().replayedPerSecond(), reads.packed().replayedPerSecond());
         row("| work | time | written | p99 of %,.0f commands per second |", commands.perSecond());
         row("| --- | --- | --- | --- |");
         row("| none | | | %.1f ms |", usualMillis);
@@ -121,17 +115,17 @@ final class AgedTable {
         row(
                 "| a later one, without commands | %.1f s | %.1f MB | |%n",
                 (System.nanoTime() - began) / 1e9, (node.bytesWritten() - written) / 1e6);
-        return packed;
+        return packedBytes;
     }
 
-    /// Compares replays with those of the copy from before the packing, and deletes that copy.
-    private AlternatingReplays compareReplays(RidgelineClient packed) throws IOException {
+    /// Compares reads with those of the copy from before the packing, and deletes that copy.
+    private AlternatingReads compareReads(RidgelineClient packed) throws IOException {
         Path copy = folder.resolve(UNPACKED_COPY);
         try (RidgelineCluster node =
                         new RidgelineCluster(
                                 root, copy, 1, 0, 0, "-Dridgeline.storage.file.pack-after=off");
                 RidgelineClient unpacked = node.connect()) {
-            return AlternatingReplays.measure(unpacked, packed, store.streams() * STREAM_EVENTS);
+            return AlternatingReads.measure(unpacked, packed, store.streams());
         } finally {
             Processes.delete(copy);
         }
@@ -165,15 +159,9 @@ final class AgedTable {
         return written;
     }
 
-    private Warm warm(RidgelineClient client) throws IOException {
-        long bytes = store.bytes();
-        long events = count(client, Source.all());
-        require(events, count(client, Source.all()));
-        StreamLoadCost.measure(client, random, store.streams(), WARM_LOADS);
-        return new Warm(
-                StreamLoadCost.measure(client, random, store.streams(), WARM_LOADS).micros(),
-                // The events of the commands are tiny, so they do not count.
-                bytes / ((long) store.streams() * STREAM_EVENTS));
+    /// The events of the commands are tiny, so they do not count.
+    private long bytesPerEvent() {
+        return store.bytes() / ((long) store.streams() * STREAM_EVENTS);
     }
 
     private static void erase(RidgelineClient client, int stream) throws IOException {
