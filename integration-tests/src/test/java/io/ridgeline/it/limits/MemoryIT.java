@@ -151,7 +151,7 @@ class MemoryIT {
             }
             try {
                 for (int i = 0; i < 100; i++) {
-                    // Less than the request timeout, which would end the other requests.
+                    // After 30 s, the node would end the unfinished requests anyway.
                     appendSmall(20);
                 }
             } finally {

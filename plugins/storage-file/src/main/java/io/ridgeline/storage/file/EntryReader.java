@@ -240,7 +240,10 @@ final class EntryReader {
         long segment = Location.segment(locations.location(start));
         int next = start;
         while (isInSegment(locations, next, segment)) {
-            List<PackedRecord> block = readBlock(logId, locations.location(next), skipsLoader);
+            List<PackedRecord> block =
+                    locations.isIsolated(next)
+                            ? readEntry(logId, locations.location(next), skipsLoader)
+                            : readBlock(logId, locations.location(next), skipsLoader);
             int read = readFrom(block, partition, locations, next, found);
             if (read == 0) {
                 break;
@@ -286,6 +289,16 @@ final class EntryReader {
             found.add(entry);
         }
         return end - start;
+    }
+
+    /// {@return one entry of a block; none if it is damaged}
+    private List<PackedRecord> readEntry(int logId, long location, boolean skipsLoader) {
+        try {
+            PackedRecord entry = segments.readEntry(logId, location, skipsLoader);
+            return entry == null ? List.of() : List.of(entry);
+        } catch (IOException e) {
+            return List.of();
+        }
     }
 
     private List<PackedRecord> readBlock(int logId, long location, boolean skipsLoader) {

@@ -94,6 +94,14 @@ final class SegmentFile {
                         .blockWith(logId, offset);
     }
 
+    /// @param skipsLoader see [SegmentFileCache#readBlock]
+    @Nullable PackedRecord readEntry(int logId, int offset, boolean skipsLoader)
+            throws IOException {
+        return packed == null
+                ? null
+                : packed.through((to, at) -> readStored(to, at, skipsLoader)).entry(logId, offset);
+    }
+
     void prefetchDirectory(int logId, int offset) {
         PackedFile.Extent page = packed == null ? null : packed.directoryPageOf(logId, offset);
         if (page != null) {

@@ -46,7 +46,7 @@ final class SegmentFileCache implements AutoCloseable {
     /// The open files, least recently used first.
     private final Map<Long, SegmentFile> files = new LinkedHashMap<>(16, 0.75f, true);
 
-    private final RecentBlocks recentBlocks = new RecentBlocks();
+    private final BlockCache blocks = new BlockCache();
 
     private int filesMax = FILES_MIN;
     private boolean closed;
@@ -81,18 +81,27 @@ final class SegmentFileCache implements AutoCloseable {
         return read(
                 location,
                 file -> {
-                    List<PackedRecord> block = recentBlocks.find(file, logId, offset);
+                    List<PackedRecord> block = blocks.find(file, logId, offset);
                     if (block == null) {
                         block = file.readBlock(logId, offset, skipsLoader);
-                        recentBlocks.add(file, logId, block);
+                        blocks.add(file, logId, block);
                     }
                     return block;
                 });
     }
 
+    /// {@return one entry of a packed segment; null if it is damaged} Its block is not cached.
+    ///
+    /// @param skipsLoader see [#readBlock]
+    @Nullable PackedRecord readEntry(int logId, long location, boolean skipsLoader)
+            throws IOException {
+        return this.<@Nullable PackedRecord>read(
+                location, file -> file.readEntry(logId, Location.offset(location), skipsLoader));
+    }
+
     /// Has the next read of a log take its packed entries from the disk.
     void evictBlock(int logId) {
-        recentBlocks.evict(logId);
+        blocks.evict(logId);
     }
 
     boolean isWorthPrefetching() {
@@ -295,7 +304,7 @@ final class SegmentFileCache implements AutoCloseable {
 
     private void close(SegmentFile file) {
         // Its block may have content that is about to be destroyed.
-        recentBlocks.evict(file);
+        blocks.evict(file);
         file.close();
     }
 

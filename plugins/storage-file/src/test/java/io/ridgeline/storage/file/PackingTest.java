@@ -7,6 +7,7 @@ import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.config.ConfigurationException;
 import io.ridgeline.spi.config.ProviderConfig;
+import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.storage.Condition;
 import io.ridgeline.spi.storage.Direction;
 import io.ridgeline.spi.storage.Entry;
@@ -279,6 +280,54 @@ class PackingTest {
             assertThat(TestEntries.bytes(other))
                     .isEqualTo(TestEntries.bytes(isForward ? others : others.reversed()));
         }
+    }
+
+    /// Entries with one event share a checksum, and those with ten keep their own.
+    @ParameterizedTest
+    @ValueSource(ints = {1, 10})
+    void aScatteredStreamIsReadUpToADamagedBlock(int events) {
+        disk.shareMappings();
+        PartitionLog log = bucket.open(P);
+        List<Entry> scattered = new ArrayList<>();
+        for (int i = 0; i < 2_000; i++) {
+            boolean isScattered = i % 301 == 0 && i < 1_000;
+            Entry entry = TestEntries.append(log, P, 1, isScattered ? "scattered" : "s", events);
+            if (isScattered) {
+                scattered.add(entry);
+            }
+            if (i % 10 == 9) {
+                log.confirm(entry.position());
+                pass(Duration.ZERO);
+            }
+        }
+        pass(Duration.ofMinutes(1));
+        pack();
+
+        List<Entry> found = readScattered(Direction.FORWARD);
+        assertThat(TestEntries.bytes(found)).isEqualTo(TestEntries.bytes(scattered));
+        assertThat(arraysOf(found).stream().map(array -> array.length))
+                .isEqualTo(scattered.stream().map(Entry::lengthBytes).toList());
+        assertThat(TestEntries.bytes(readScattered(Direction.BACKWARD)))
+                .isEqualTo(TestEntries.bytes(scattered.reversed()));
+
+        for (String segment : segments()) {
+            Frames.in(disk.bytes(segment)).entrySet().stream()
+                    .filter(frame -> text(frame.getValue()).contains(text(scattered.getLast())))
+                    .forEach(frame -> disk.flip(segment, frame.getKey() + 50L, 1));
+        }
+
+        assertThat(TestEntries.bytes(readScattered(Direction.FORWARD)))
+                .isEqualTo(TestEntries.bytes(scattered.subList(0, 3)));
+    }
+
+    private List<Entry> readScattered(Direction direction) {
+        long version = direction == Direction.FORWARD ? 0 : Long.MAX_VALUE;
+        return bucket.open(P).reader().stream(
+                new StreamKey("scattered", "scattered"),
+                version,
+                direction,
+                Long.MAX_VALUE,
+                1 << 30);
     }
 
     @Test

@@ -21,6 +21,9 @@ public final class EntryLocations {
     private static final long COUNTED_DISTANCE_BYTES_MAX =
             SCAN_ENTRIES_MIN * SCAN_DISTANCE_BYTES_MAX;
 
+    /// Entries whose indexes differ by this much are not in the same packed block.
+    private static final int ISOLATED_FROM_INDEXES = 256;
+
     private final int bytesMax;
     private long bytes;
     private long distanceBytes;
@@ -67,6 +70,18 @@ public final class EntryLocations {
     /// {@return whether the entries lie so close together that the kernel should read ahead}
     public boolean isScan() {
         return count >= SCAN_ENTRIES_MIN && distanceBytes < count * SCAN_DISTANCE_BYTES_MAX;
+    }
+
+    /// {@return whether the i-th entry is far from its neighbours in the result} A single entry is
+    /// not, since its reader may go on with the next one of the log.
+    public boolean isIsolated(int i) {
+        return count > 1 && isGap(i) && isGap(i + 1);
+    }
+
+    private boolean isGap(int before) {
+        return before == 0
+                || before == count
+                || Math.abs(indexes[before] - indexes[before - 1]) >= ISOLATED_FROM_INDEXES;
     }
 
     /// {@return the number of entries}

@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
 /// Compresses blocks. A stored block is one frame and its [Seal]. No block depends on another one
 /// or on a dictionary. Thread-safe.
 ///
-/// Several entries form a [DeltaFrame], since a lookup decompresses all of them to get one, and
-/// share a [checksum][EntryChecksums]. Anything that is only read as a whole gets a zstd frame,
-/// which is smaller and slower.
+/// Several entries form a [DeltaFrame], since a lookup also decompresses those before the one that
+/// it needs. Small ones share a [checksum][EntryChecksums]. Anything that is only read as a whole
+/// gets a zstd frame, which is smaller and slower.
 final class BlockCodec {
     /// A decompressor has a buffer of 128 KiB, and virtual threads are too many to get one each.
     private static final BlockingQueue<ZstdDecompressor> IDLE = new ArrayBlockingQueue<>(16);
@@ -82,6 +82,50 @@ final class BlockCodec {
         ByteBuffer content = decode(key, stored);
         try {
             return content == null ? null : EntryChecksums.restore(content);
+        } catch (IndexOutOfBoundsException | BufferUnderflowException _) {
+            // The length of an entry was decompressed wrongly.
+            return null;
+        }
+    }
+
+    /// {@return a copy of one entry of a block; null if it is missing, or the block is damaged} The
+    /// entries after it are only decompressed if it shares their checksum. [Entry#decode] checks an
+    /// entry that has its own.
+    static @Nullable PackedRecord entry(long key, ByteBuffer stored, int offset) {
+        PackedRecord found =
+                Seal.isIntact(stored, key) ? findWithOwnChecksum(stored, offset) : null;
+        if (found != null) {
+            return found.copy();
+        }
+        List<PackedRecord> all = entries(key, stored);
+        return all == null
+                ? null
+                : all.stream()
+                        .filter(each -> each.offset() == offset)
+                        .findAny()
+                        .map(PackedRecord::copy)
+                        .orElse(null);
+    }
+
+    /// {@return an entry of a [DeltaFrame]; null unless it is found, and can be checked by itself}
+    private static @Nullable PackedRecord findWithOwnChecksum(ByteBuffer stored, int offset) {
+        try {
+            DeltaFrame frame = DeltaFrame.open(stored.array(), stored.arrayOffset());
+            if (frame == null) {
+                return null;
+            }
+            ByteBuffer content = frame.content();
+            int previous = 0;
+            while (content.remaining() > Integer.BYTES) {
+                PackedRecord entry = PackedRecord.next(content, previous, frame::decodeTo);
+                if (!EntryChecksums.hasOwn(entry) || entry.offset() > offset) {
+                    return null;
+                } else if (entry.offset() == offset) {
+                    return entry;
+                }
+                previous = entry.offset();
+            }
+            return null;
         } catch (IndexOutOfBoundsException | BufferUnderflowException _) {
             // The length of an entry was decompressed wrongly.
             return null;

@@ -59,6 +59,8 @@ final class DeltaFrame {
     private final byte[] in;
     private final byte[] content;
     private int next;
+    private int distance;
+    private int decodedBytes;
 
     private DeltaFrame(byte[] in, int next, int contentBytes) {
         this.in = in;
@@ -82,20 +84,37 @@ final class DeltaFrame {
     /// @param in has at least three more bytes after the frame
     static @Nullable ByteBuffer decode(byte[] in, int offset) {
         try {
-            ByteBuffer header = ByteBuffer.wrap(in, offset, HEADER_BYTES);
-            return header.getInt() == MAGIC
-                    ? new DeltaFrame(in, offset + HEADER_BYTES, header.getChar()).decode()
-                    : null;
+            DeltaFrame frame = open(in, offset);
+            if (frame == null) {
+                return null;
+            }
+            frame.decodeTo(Integer.MAX_VALUE);
+            return frame.content();
         } catch (IndexOutOfBoundsException _) {
             return null;
         }
     }
 
-    private ByteBuffer decode() {
-        int contentBytes = content.length - STRIDE_BYTES;
-        int distance = 0;
-        int end = 0;
-        while (end < contentBytes) {
+    /// {@return a frame of which nothing is decoded yet; null if there is none at the offset}
+    static @Nullable DeltaFrame open(byte[] in, int offset) {
+        ByteBuffer header = ByteBuffer.wrap(in, offset, HEADER_BYTES);
+        return header.getInt() == MAGIC
+                ? new DeltaFrame(in, offset + HEADER_BYTES, header.getChar())
+                : null;
+    }
+
+    /// {@return a view of the whole content, which [#decodeTo] fills}
+    ByteBuffer content() {
+        return ByteBuffer.wrap(content, 0, content.length - STRIDE_BYTES);
+    }
+
+    /// Decodes the content up to a length, or to its end.
+    ///
+    /// @throws IndexOutOfBoundsException if the frame is malformed
+    void decodeTo(int contentEnd) {
+        int wanted = Math.min(contentEnd, content.length - STRIDE_BYTES);
+        int end = decodedBytes;
+        while (end < wanted) {
             int instruction = in[next++] & 0xFF;
             int length;
             if (instruction >= COPY) {
@@ -106,15 +125,15 @@ final class DeltaFrame {
                 int literals = (instruction >> LENGTH_BITS) & COPY_LITERALS_MAX;
                 next += literals;
                 end += literals;
-                copy(end, distance, length);
+                copy(end, length);
             } else if (instruction >= JUMP) {
                 length = length(instruction, JUMP_LENGTH_MASK);
                 int zigzag = varint();
                 distance += (zigzag >>> 1) ^ -(zigzag & 1);
-                copy(end, distance, length);
+                copy(end, length);
             } else if (instruction >= DIGITS) {
                 length = length(instruction, LENGTH_MASK);
-                copyWithDigits(end, distance, length);
+                copyWithDigits(end, length);
             } else {
                 length = length(instruction, LENGTH_MASK);
                 System.arraycopy(in, next, content, end, length);
@@ -122,7 +141,7 @@ final class DeltaFrame {
             }
             end += length;
         }
-        return ByteBuffer.wrap(content, 0, contentBytes);
+        decodedBytes = end;
     }
 
     private int length(int instruction, int mask) {
@@ -138,7 +157,7 @@ final class DeltaFrame {
         return value < 0 ? (value & 0x3FFF) | (in[next++] << 14) : value;
     }
 
-    private void copy(int to, int distance, int length) {
+    private void copy(int to, int length) {
         int from = to - distance;
         if (length > distance) {
             for (int i = 0; i < length; i++) {
@@ -153,7 +172,7 @@ final class DeltaFrame {
         }
     }
 
-    private void copyWithDigits(int to, int distance, int length) {
+    private void copyWithDigits(int to, int length) {
         int half = 2 * next;
         for (int at = to; at < to + length; at++) {
             byte character = content[at - distance];

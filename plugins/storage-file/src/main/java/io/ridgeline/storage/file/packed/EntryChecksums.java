@@ -5,21 +5,32 @@ import java.util.List;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/// Replaces the checksums of a block's entries, which cannot be compressed, by a single one.
+/// Adds a CRC32C to the content of a block, so that decompressed entries and their offsets are
+/// checked against what was written.
 ///
-/// The entries then have 0 in that field, and are followed by a CRC32C of the content as it was
-/// before. So decompressed entries are still checked against what was written.
+/// Small entries then have 0 in place of their own checksums, which cannot be compressed. The
+/// block's checksum covers the content as it was before.
 final class EntryChecksums {
     private static final int FIELD = 4;
     private static final int COVERED_FROM = 8;
 
+    /// Entries keep their checksums from this mean size on, so that one can be read by itself.
+    private static final int OWN_FROM_BYTES = 256;
+
     private EntryChecksums() {}
+
+    /// {@return whether an entry in the content of a block certainly has its own checksum}
+    static boolean hasOwn(PackedRecord entry) {
+        return entry.bytes().getInt(FIELD) != 0;
+    }
 
     /// {@return the content of a block with one checksum for all entries}
     static ByteBuffer combine(List<PackedRecord> entries) {
         ByteBuffer joined = PackedRecord.join(entries);
         int checksum = checksum(joined, 0, joined.limit());
-        PackedRecord.split(joined).forEach(entry -> entry.bytes().putInt(FIELD, 0));
+        if (joined.limit() < entries.size() * OWN_FROM_BYTES) {
+            PackedRecord.split(joined).forEach(entry -> entry.bytes().putInt(FIELD, 0));
+        }
         return ByteBuffer.allocate(joined.limit() + Integer.BYTES)
                 .put(joined.rewind())
                 .putInt(checksum)

@@ -201,6 +201,15 @@ public final class PackedFile {
         return records == null ? List.of() : records;
     }
 
+    /// {@return a copy of one entry; null if it is missing or damaged} If possible, the rest of its
+    /// block is not decompressed.
+    public @Nullable PackedRecord entry(int logId, int offset) throws IOException {
+        BlockAddress block = addressOf(logId, offset);
+        return block == null || block.length() <= 0
+                ? null
+                : BlockCodec.entry(block.key(), stored(block), offset);
+    }
+
     /// {@return the block that should have an entry; null if there is none, or its page of the
     /// directory is damaged}
     public @Nullable BlockAddress addressOf(int logId, int offset) throws IOException {

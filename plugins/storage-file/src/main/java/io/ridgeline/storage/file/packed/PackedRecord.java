@@ -5,6 +5,7 @@ import io.ridgeline.spi.storage.Entry;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntConsumer;
 
 /// A record with the offset at which it was first written, by which the index still finds it.
 ///
@@ -40,17 +41,35 @@ public record PackedRecord(int offset, ByteBuffer bytes) {
         return content.flip();
     }
 
+    /// Reads the record at the position of a result of [#join]. It shares those bytes.
+    ///
+    /// @param previous the offset of the record before it; 0 for the first
+    /// @param fill makes the content valid up to a position, before it is read
+    static PackedRecord next(ByteBuffer content, int previous, IntConsumer fill) {
+        fill.accept(content.position() + VARINT_BYTES_MAX + Integer.BYTES);
+        int offset = previous + (int) Varints.get(content);
+        int at = content.position();
+        ByteBuffer bytes = content.slice(at, Entry.HEADER_BYTES + content.getInt(at));
+        content.position(at + bytes.limit());
+        fill.accept(content.position());
+        return new PackedRecord(offset, bytes);
+    }
+
+    /// {@return the same record with a copy of its bytes}
+    PackedRecord copy() {
+        int length = bytes.limit();
+        return new PackedRecord(offset, ByteBuffer.allocate(length).put(0, bytes, 0, length));
+    }
+
     /// {@return the records in the rest of a result of [#join]} They share its bytes. A checksum
     /// after them is left unread.
     public static List<PackedRecord> split(ByteBuffer content) {
         List<PackedRecord> records = new ArrayList<>();
         int offset = 0;
         while (content.remaining() > Integer.BYTES) {
-            offset += (int) Varints.get(content);
-            int at = content.position();
-            int length = Entry.HEADER_BYTES + content.getInt(at);
-            records.add(new PackedRecord(offset, content.slice(at, length)));
-            content.position(at + length);
+            PackedRecord record = next(content, offset, _ -> {});
+            records.add(record);
+            offset = record.offset;
         }
         return records;
     }

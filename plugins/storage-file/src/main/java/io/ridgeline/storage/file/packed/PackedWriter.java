@@ -14,7 +14,7 @@ import java.util.TreeMap;
 /// Each log fills blocks of its own. The partitions of a bucket are replayed independently, so each
 /// of them would otherwise decompress all blocks.
 public final class PackedWriter {
-    /// The length of a block's entries, unless it has only one. A lookup decompresses all of them.
+    /// The length of a block's entries, unless it has only one. A lookup may decompress them all.
     private static final int BLOCK_BYTES = 6 << 10;
 
     private static final int BUFFER_BYTES = 64 << 10;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ridgeline.spi.PartitionId;
+import io.ridgeline.spi.codec.MalformedDataException;
 import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.EntryKind;
 import io.ridgeline.spi.storage.LogPosition;
@@ -15,12 +16,20 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class BlockCodecProperties {
     private static final long KEY = 7;
+
+    /// The data of entries that share a checksum, and of entries that keep their own.
+    private static final int SMALL_BYTES = 20;
+
+    private static final int LARGE_BYTES = 300;
     private static final String[] ALPHABETS = {"0", "01", "0123456789abcdef-", "09afAFg:"};
 
     @Test
@@ -121,9 +130,67 @@ class BlockCodecProperties {
         }
     }
 
-    @Test
-    void anEntryWithAWrongChecksumIsNotPacked() {
-        PackedRecord damaged = record(40, 2, ascii("b"));
+    @ParameterizedTest
+    @ValueSource(ints = {SMALL_BYTES, LARGE_BYTES})
+    void eachEntryCanBeReadByItself(int bytes) throws IOException {
+        for (int seed = 0; seed < 300; seed++) {
+            SplittableRandom random = new SplittableRandom(seed);
+            List<PackedRecord> records = new ArrayList<>();
+            for (int i = 0; i <= seed % 20; i++) {
+                byte[] payload = content(random, bytes + random.nextInt(bytes));
+                records.add(record(1 + i * seed * 7 + 2 * i, i + 1, payload));
+            }
+            ByteBuffer stored = BlockCodec.encode(KEY, records);
+
+            for (PackedRecord record : records) {
+                assertThat(BlockCodec.entry(KEY, stored, record.offset()))
+                        .as("seed %d", seed)
+                        .isEqualTo(record);
+                assertThat(BlockCodec.entry(KEY, stored, record.offset() - 1)).isNull();
+                assertThat(BlockCodec.entry(KEY, stored, record.offset() + 1)).isNull();
+                assertThat(BlockCodec.entry(KEY + 1, stored, record.offset())).isNull();
+            }
+        }
+    }
+
+    /// The seal is intact, so only the checksums of the entries can find the wrong bytes.
+    @ParameterizedTest
+    @ValueSource(ints = {SMALL_BYTES, LARGE_BYTES})
+    void aWronglyCompressedBlockNeverYieldsAnotherValidEntry(int bytes) throws IOException {
+        SplittableRandom random = new SplittableRandom(1);
+        List<PackedRecord> records =
+                List.of(
+                        record(0, 1, content(random, bytes)),
+                        record(900, 2, content(random, bytes)));
+        List<ByteBuffer> written = records.stream().map(PackedRecord::bytes).toList();
+        ByteBuffer stored = BlockCodec.encode(KEY, records);
+        int frameBytes = stored.limit() - Seal.BYTES;
+
+        for (int bit = Integer.SIZE; bit < frameBytes * Byte.SIZE; bit++) {
+            ByteBuffer wrong = ByteBuffer.allocate(stored.limit()).put(stored.slice(0, frameBytes));
+            wrong.array()[bit / Byte.SIZE] ^= (byte) (1 << bit % Byte.SIZE);
+            Seal.close(wrong, KEY);
+
+            List<PackedRecord> read = new ArrayList<>();
+            Optional.ofNullable(BlockCodec.entries(KEY, wrong)).ifPresent(read::addAll);
+            for (PackedRecord record : records) {
+                Optional.ofNullable(BlockCodec.entry(KEY, wrong, record.offset()))
+                        .ifPresent(read::add);
+            }
+
+            for (PackedRecord each : read) {
+                if (!written.contains(each.bytes())) {
+                    assertThatThrownBy(() -> Entry.decode(each.bytes()), "bit %d", bit)
+                            .isInstanceOf(MalformedDataException.class);
+                }
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {SMALL_BYTES, LARGE_BYTES})
+    void anEntryWithAWrongChecksumIsNotPacked(int bytes) {
+        PackedRecord damaged = record(40, 2, new byte[2 * bytes]);
         damaged.bytes().put(Entry.HEADER_BYTES, (byte) 'c');
 
         assertThatThrownBy(() -> BlockCodec.encode(KEY, List.of(record(0, 1, ascii("a")), damaged)))

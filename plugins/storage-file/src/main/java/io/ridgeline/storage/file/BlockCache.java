@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The packed block of each log that was read last. A reader that goes through a log continues in
 /// that block with its next page or entry. Any thread may call it.
-final class RecentBlocks {
+final class BlockCache {
     /// Logs whose ids differ by this number replace each other's blocks.
     private static final int SLOTS = 64;
 
