@@ -98,9 +98,11 @@ record AgedStore(Path data, int streams, boolean hasTags) {
         return new UUID(random.nextLong(), random.nextLong());
     }
 
-    /// Copies the store, whose node must be stopped. The segments keep their age.
+    /// Copies the store, whose node must be stopped. The segments keep their age. The copy is
+    /// synced, so that writing it back delays no later measurement.
     void copyTo(Path copy) throws IOException {
         Processes.run(List.of("cp", "-Rp", data.toString(), copy.toString()));
+        Processes.run(List.of("sync"));
     }
 
     /// Sets the time from which the node counts the age of each segment.

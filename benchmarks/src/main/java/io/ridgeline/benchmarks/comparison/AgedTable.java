@@ -65,6 +65,8 @@ final class AgedTable {
                 RidgelineClient client = node.connect()) {
             packedBytes = measurePacking(node, client);
         }
+        // Only now, since deleting gigabytes can delay the syncs of the commands.
+        Processes.delete(folder.resolve(UNPACKED_COPY));
         measureCold(packedBytes);
         return table.toString();
     }
@@ -79,6 +81,8 @@ final class AgedTable {
 
     /// {@return the bytes on disk for a packed event}
     private long measurePacking(RidgelineCluster node, RidgelineClient client) throws IOException {
+        // The node may still be merging the index of the fill.
+        settledBytes(node);
         long unpackedBytes = bytesPerEvent();
         // The first such calls make this JVM compile gRPC again, which would delay the commands.
         require(
@@ -118,7 +122,7 @@ final class AgedTable {
         return packedBytes;
     }
 
-    /// Compares reads with those of the copy from before the packing, and deletes that copy.
+    /// Compares reads with those of the copy from before the packing.
     private AlternatingReads compareReads(RidgelineClient packed) throws IOException {
         Path copy = folder.resolve(UNPACKED_COPY);
         try (RidgelineCluster node =
@@ -126,8 +130,6 @@ final class AgedTable {
                                 root, copy, 1, 0, 0, "-Dridgeline.storage.file.pack-after=off");
                 RidgelineClient unpacked = node.connect()) {
             return AlternatingReads.measure(unpacked, packed, store.streams());
-        } finally {
-            Processes.delete(copy);
         }
     }
 
@@ -146,8 +148,7 @@ final class AgedTable {
                 title, (System.nanoTime() - began) / 1e9 / count, p99Millis);
     }
 
-    /// {@return the bytes that the node has written, once it has indexed and packed the events of
-    /// the commands}
+    /// {@return the bytes that the node has written, once its background work has ended}
     private static long settledBytes(RidgelineCluster node) throws IOException {
         long before = -SETTLED_BYTES_MAX;
         long written = node.bytesWritten();
