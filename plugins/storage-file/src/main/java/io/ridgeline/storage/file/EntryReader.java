@@ -314,10 +314,7 @@ final class EntryReader {
             List<PackedRecord> block, long location, boolean isShared) {
         for (PackedRecord record : block) {
             if (record.offset() == Location.offset(location)) {
-                int length = record.bytes().limit();
-                return isShared
-                        ? record.bytes().duplicate()
-                        : ByteBuffer.allocate(length).put(0, record.bytes(), 0, length);
+                return isShared ? record.bytes().duplicate() : record.copy().bytes();
             }
         }
         return null;

@@ -89,7 +89,7 @@ final class BlockCodec {
     }
 
     /// {@return a copy of one entry of a block; null if it is missing, or the block is damaged} The
-    /// entries after it are only decompressed if it shares their checksum. [Entry#decode] checks an
+    /// entries after it are only decompressed if it shares their checksum. `Entry.decode` checks an
     /// entry that has its own.
     static @Nullable PackedRecord entry(long key, ByteBuffer stored, int offset) {
         PackedRecord found =

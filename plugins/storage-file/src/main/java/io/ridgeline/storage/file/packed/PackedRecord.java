@@ -56,7 +56,7 @@ public record PackedRecord(int offset, ByteBuffer bytes) {
     }
 
     /// {@return the same record with a copy of its bytes}
-    PackedRecord copy() {
+    public PackedRecord copy() {
         int length = bytes.limit();
         return new PackedRecord(offset, ByteBuffer.allocate(length).put(0, bytes, 0, length));
     }

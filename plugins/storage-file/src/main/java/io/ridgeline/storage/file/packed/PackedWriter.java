@@ -50,8 +50,7 @@ public final class PackedWriter {
         if (block.bytes + length > BLOCK_BYTES) {
             end(logId, block);
         }
-        block.records.add(
-                new PackedRecord(offset, ByteBuffer.allocate(length).put(0, entry, 0, length)));
+        block.records.add(new PackedRecord(offset, entry).copy());
         block.bytes += length;
         contentBytes += length;
         if (block.bytes >= BLOCK_BYTES) {
