@@ -55,20 +55,30 @@ final class AgedTable {
                     "Filled at %,.0f appends per second.%n",
                     millions * 1e15 / (System.nanoTime() - began));
         }
-        store.copyTo(Files.createDirectory(folder.resolve(UNPACKED_COPY)).resolve("data"));
+        Path copy = Files.createDirectory(folder.resolve(UNPACKED_COPY));
+        store.copyTo(copy.resolve("data"));
         // In the same process, no segment is old enough at first, and then all are.
         store.setWrittenAt(Instant.now().plus(Duration.ofDays(1)));
         long packedBytes;
-        try (RidgelineCluster node =
-                        new RidgelineCluster(
-                                root, folder, 1, 0, 0, "-Dridgeline.storage.file.pack-after=1s");
-                RidgelineClient client = node.connect()) {
-            packedBytes = measurePacking(node, client);
+        // The copy and its node stay until the end, since freeing their space or memory can stall
+        // the disk of a virtual machine.
+        try (RidgelineCluster node = startNode(folder, "1s");
+                RidgelineClient client = node.connect();
+                RidgelineCluster unpackedNode = startNode(copy, "off");
+                RidgelineClient unpacked = unpackedNode.connect()) {
+            // The nodes may still be merging the index of the fill.
+            settledBytes(unpackedNode);
+            settledBytes(node);
+            packedBytes = measurePacking(node, client, unpacked);
         }
-        // Only now, since deleting gigabytes can delay the syncs of the commands.
-        Processes.delete(folder.resolve(UNPACKED_COPY));
+        Processes.delete(copy);
         measureCold(packedBytes);
         return table.toString();
+    }
+
+    private RidgelineCluster startNode(Path parent, String packAfter) throws IOException {
+        return new RidgelineCluster(
+                root, parent, 1, 0, 0, "-Dridgeline.storage.file.pack-after=" + packAfter);
     }
 
     @FormatMethod
@@ -80,9 +90,9 @@ final class AgedTable {
     }
 
     /// {@return the bytes on disk for a packed event}
-    private long measurePacking(RidgelineCluster node, RidgelineClient client) throws IOException {
-        // The node may still be merging the index of the fill.
-        settledBytes(node);
+    private long measurePacking(
+            RidgelineCluster node, RidgelineClient client, RidgelineClient unpacked)
+            throws IOException {
         long unpackedBytes = bytesPerEvent();
         // The first such calls make this JVM compile gRPC again, which would delay the commands.
         require(
@@ -97,7 +107,7 @@ final class AgedTable {
         store.awaitPacking();
         double packingSeconds = (System.nanoTime() - began) / 1e9;
         long packedBytes = bytesPerEvent();
-        AlternatingReads reads = compareReads(client);
+        AlternatingReads reads = AlternatingReads.measure(unpacked, client, store.streams());
         row("| %d million events, cached | not packed | packed |", millions);
         row("| --- | --- | --- |");
         row("| bytes on disk for an event | %d | %d |", unpackedBytes, packedBytes);
@@ -111,6 +121,9 @@ final class AgedTable {
         row("| --- | --- | --- | --- |");
         row("| none | | | %.1f ms |", usualMillis);
         row("| packing all segments | %.0f s | | %.1f ms |", packingSeconds, packingMillis);
+        // The commands have paused for minutes, and the machine may have changed its speed.
+        commands.warmUp();
+        row("| none | | | %.1f ms |", commands.p99Millis(PacedCommands.until(LATENCY_TIME)));
         measureErasures(client, commands, "the first erasure of a stream", FIRST_ERASED, 1);
         measureErasures(client, commands, "later ones", FIRST_ERASED + 1, LATER_ERASURES);
         long written = settledBytes(node);
@@ -120,17 +133,6 @@ final class AgedTable {
                 "| a later one, without commands | %.1f s | %.1f MB | |%n",
                 (System.nanoTime() - began) / 1e9, (node.bytesWritten() - written) / 1e6);
         return packedBytes;
-    }
-
-    /// Compares reads with those of the copy from before the packing.
-    private AlternatingReads compareReads(RidgelineClient packed) throws IOException {
-        Path copy = folder.resolve(UNPACKED_COPY);
-        try (RidgelineCluster node =
-                        new RidgelineCluster(
-                                root, copy, 1, 0, 0, "-Dridgeline.storage.file.pack-after=off");
-                RidgelineClient unpacked = node.connect()) {
-            return AlternatingReads.measure(unpacked, packed, store.streams());
-        }
     }
 
     /// Erases streams one after the other, while commands run.

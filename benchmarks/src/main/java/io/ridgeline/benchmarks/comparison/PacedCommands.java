@@ -19,6 +19,7 @@ final class PacedCommands {
     private static final int CALLERS = 16;
     private static final int STREAM_EVENTS = 10;
     private static final Duration CALIBRATION = Duration.ofSeconds(8);
+    private static final Duration WARM_UP = Duration.ofSeconds(40);
 
     private final RidgelineClient client;
     private final AtomicLong streams = new AtomicLong();
@@ -32,8 +33,13 @@ final class PacedCommands {
     /// Measures the full rate, after a warm-up.
     PacedCommands(RidgelineClient client) {
         this.client = client;
-        run(0, until(CALIBRATION));
+        warmUp();
         intervalNanos = 3 * CALIBRATION.toNanos() / run(0, until(CALIBRATION)).getTotalCount();
+    }
+
+    /// Runs commands at the full rate, so that the JVMs compile them.
+    void warmUp() {
+        run(0, until(WARM_UP));
     }
 
     /// {@return a condition that holds from a time on}
