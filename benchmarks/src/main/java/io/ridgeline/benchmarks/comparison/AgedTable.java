@@ -24,6 +24,7 @@ final class AgedTable {
     private static final String UNPACKED_COPY = "unpacked";
     private static final int FIRST_ERASED = WARM_UP_STREAMS;
     private static final int LATER_ERASURES = 8;
+    private static final Duration WARM_UP_TIME = Duration.ofSeconds(40);
     private static final Duration LATENCY_TIME = Duration.ofSeconds(15);
     private static final Duration SETTLED_TIME = Duration.ofSeconds(3);
     private static final long SETTLED_BYTES_MAX = 1 << 20;
@@ -99,8 +100,8 @@ final class AgedTable {
                 STREAM_EVENTS,
                 client.erasures().preview(Erase.stream(AgedStore.stream(0))).events());
         var _ = client.erasures().receipt();
-        PacedCommands commands = new PacedCommands(client);
-        double usualMillis = commands.p99Millis(PacedCommands.until(LATENCY_TIME));
+        PacedCommands commands = new PacedCommands(client, WARM_UP_TIME);
+        double usualMillis = usualP99Millis(node, commands);
         store.setWrittenAt(Instant.EPOCH);
         long began = System.nanoTime();
         double packingMillis = commands.p99Millis(PacedCommands.until(LATENCY_TIME));
@@ -117,27 +118,51 @@ final class AgedTable {
         row(
                 "| events replayed per second | %,.0f | %,.0f |%n",
                 reads.unpacked().replayedPerSecond(), reads.packed().replayedPerSecond());
-        row("| work | time | written | p99 of %,.0f commands per second |", commands.perSecond());
-        row("| --- | --- | --- | --- |");
-        row("| none | | | %.1f ms |", usualMillis);
-        row("| packing all segments | %.0f s | | %.1f ms |", packingSeconds, packingMillis);
+        row("| work | time | written | commands per second | usual p99 | p99 meanwhile |");
+        row("| --- | --- | --- | --- | --- | --- |");
+        workRow("packing all segments", packingSeconds, commands, usualMillis, packingMillis);
         // The commands have paused for minutes, and the machine may have changed its speed.
-        commands.warmUp();
-        row("| none | | | %.1f ms |", commands.p99Millis(PacedCommands.until(LATENCY_TIME)));
-        measureErasures(client, commands, "the first erasure of a stream", FIRST_ERASED, 1);
-        measureErasures(client, commands, "later ones", FIRST_ERASED + 1, LATER_ERASURES);
+        commands.calibrate();
+        usualMillis = usualP99Millis(node, commands);
+        measureErasures(
+                client, commands, usualMillis, "the first erasure of a stream", FIRST_ERASED, 1);
+        measureErasures(
+                client, commands, usualMillis, "later ones", FIRST_ERASED + 1, LATER_ERASURES);
         long written = settledBytes(node);
         began = System.nanoTime();
         erase(client, FIRST_ERASED + 1 + LATER_ERASURES);
         row(
-                "| a later one, without commands | %.1f s | %.1f MB | |%n",
+                "| a later one, without commands | %.1f s | %.1f MB | | | |%n",
                 (System.nanoTime() - began) / 1e9, (node.bytesWritten() - written) / 1e6);
         return packedBytes;
     }
 
+    /// {@return the p99 once the node has finished the work that earlier commands have caused}
+    private static double usualP99Millis(RidgelineCluster node, PacedCommands commands)
+            throws IOException {
+        settledBytes(node);
+        return commands.p99Millis(PacedCommands.until(LATENCY_TIME));
+    }
+
+    private void workRow(
+            String work,
+            double seconds,
+            PacedCommands commands,
+            double usualMillis,
+            double millis) {
+        row(
+                "| %s | %.1f s | | %,.0f | %.1f ms | %.1f ms |",
+                work, seconds, commands.perSecond(), usualMillis, millis);
+    }
+
     /// Erases streams one after the other, while commands run.
     private void measureErasures(
-            RidgelineClient client, PacedCommands commands, String title, int first, int count) {
+            RidgelineClient client,
+            PacedCommands commands,
+            double usualMillis,
+            String title,
+            int first,
+            int count) {
         long began = System.nanoTime();
         double p99Millis =
                 commands.p99MillisDuring(() -> {
@@ -145,9 +170,8 @@ final class AgedTable {
                         erase(client, stream);
                     }
                 });
-        row(
-                "| %s | %.1f s | | %.1f ms |",
-                title, (System.nanoTime() - began) / 1e9 / count, p99Millis);
+        double seconds = (System.nanoTime() - began) / 1e9 / count;
+        workRow(title, seconds, commands, usualMillis, p99Millis);
     }
 
     /// {@return the bytes that the node has written, once its background work has ended}
@@ -162,7 +186,7 @@ final class AgedTable {
         return written;
     }
 
-    /// The events of the commands are tiny, so they do not count.
+    /// The events of the commands add to the bytes, but not to the count, so this errs high.
     private long bytesPerEvent() {
         return store.bytes() / ((long) store.streams() * STREAM_EVENTS);
     }

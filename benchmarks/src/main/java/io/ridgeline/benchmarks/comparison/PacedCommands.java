@@ -19,27 +19,33 @@ final class PacedCommands {
     private static final int CALLERS = 16;
     private static final int STREAM_EVENTS = 10;
     private static final Duration CALIBRATION = Duration.ofSeconds(8);
-    private static final Duration WARM_UP = Duration.ofSeconds(40);
 
     private final RidgelineClient client;
     private final AtomicLong streams = new AtomicLong();
-    private final long intervalNanos;
+    private final Duration warmUp;
+    private long intervalNanos;
 
     /// Work beside the commands.
     interface Work {
         void run() throws IOException;
     }
 
-    /// Measures the full rate, after a warm-up.
+    /// Measures the full rate, after a short warm-up.
     PacedCommands(RidgelineClient client) {
-        this.client = client;
-        warmUp();
-        intervalNanos = 3 * CALIBRATION.toNanos() / run(0, until(CALIBRATION)).getTotalCount();
+        this(client, CALIBRATION);
     }
 
-    /// Runs commands at the full rate, so that the JVMs compile them.
-    void warmUp() {
-        run(0, until(WARM_UP));
+    /// Measures the full rate, after a warm-up.
+    PacedCommands(RidgelineClient client, Duration warmUp) {
+        this.client = client;
+        this.warmUp = warmUp;
+        calibrate();
+    }
+
+    /// Measures the full rate anew, after another warm-up.
+    void calibrate() {
+        run(0, until(warmUp));
+        intervalNanos = 3 * CALIBRATION.toNanos() / run(0, until(CALIBRATION)).getTotalCount();
     }
 
     /// {@return a condition that holds from a time on}
