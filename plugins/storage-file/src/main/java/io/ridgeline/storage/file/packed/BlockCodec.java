@@ -92,44 +92,43 @@ final class BlockCodec {
     /// entries after it are only decompressed if it shares their checksum. `Entry.decode` checks an
     /// entry that has its own.
     static @Nullable PackedRecord entry(long key, ByteBuffer stored, int offset) {
-        PackedRecord found =
-                Seal.isIntact(stored, key) ? findWithOwnChecksum(stored, offset) : null;
-        if (found != null) {
-            return found.copy();
+        if (!Seal.isIntact(stored, key)) {
+            return null;
         }
-        List<PackedRecord> all = entries(key, stored);
-        return all == null
-                ? null
-                : all.stream()
-                        .filter(each -> each.offset() == offset)
-                        .findAny()
-                        .map(PackedRecord::copy)
-                        .orElse(null);
-    }
-
-    /// {@return an entry of a [DeltaFrame]; null unless it is found, and can be checked by itself}
-    private static @Nullable PackedRecord findWithOwnChecksum(ByteBuffer stored, int offset) {
         try {
             DeltaFrame frame = DeltaFrame.open(stored.array(), stored.arrayOffset());
-            if (frame == null) {
-                return null;
-            }
-            ByteBuffer content = frame.content();
-            int previous = 0;
-            while (content.remaining() > Integer.BYTES) {
-                PackedRecord entry = PackedRecord.next(content, previous, frame::decodeTo);
-                if (!EntryChecksums.hasOwn(entry) || entry.offset() > offset) {
-                    return null;
-                } else if (entry.offset() == offset) {
-                    return entry;
-                }
-                previous = entry.offset();
-            }
-            return null;
+            return frame == null ? findInWhole(decodeZstd(stored), offset) : find(frame, offset);
         } catch (IndexOutOfBoundsException | BufferUnderflowException _) {
             // The length of an entry was decompressed wrongly.
             return null;
         }
+    }
+
+    private static @Nullable PackedRecord find(DeltaFrame frame, int offset) {
+        ByteBuffer content = frame.content();
+        int previous = 0;
+        while (content.remaining() > Integer.BYTES) {
+            PackedRecord entry = PackedRecord.next(content, previous, frame::decodeTo);
+            if (!EntryChecksums.hasOwn(entry)) {
+                frame.decodeTo(Integer.MAX_VALUE);
+                return findInWhole(frame.content(), offset);
+            } else if (entry.offset() >= offset) {
+                return entry.offset() == offset ? entry.copy() : null;
+            }
+            previous = entry.offset();
+        }
+        return null;
+    }
+
+    private static @Nullable PackedRecord findInWhole(@Nullable ByteBuffer content, int offset) {
+        List<PackedRecord> entries = content == null ? null : EntryChecksums.restore(content);
+        return entries == null
+                ? null
+                : entries.stream()
+                        .filter(each -> each.offset() == offset)
+                        .findAny()
+                        .map(PackedRecord::copy)
+                        .orElse(null);
     }
 
     /// {@return the content of a block; null if it is damaged}

@@ -153,6 +153,22 @@ class BlockCodecProperties {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {SMALL_BYTES, LARGE_BYTES})
+    void onlyASmallEntryNeedsTheRestOfItsBlock(int bytes) throws IOException {
+        SplittableRandom random = new SplittableRandom(1);
+        PackedRecord first = record(0, 1, content(random, bytes));
+        PackedRecord second = record(900, 2, content(random, bytes));
+        ByteBuffer stored = BlockCodec.encode(KEY, List.of(first, second));
+        ByteBuffer cut =
+                ByteBuffer.allocate(stored.limit())
+                        .put(stored.slice(0, stored.limit() - Seal.BYTES - Integer.BYTES));
+        Seal.close(cut, KEY);
+
+        assertThat(BlockCodec.entries(KEY, cut)).isNull();
+        assertThat(BlockCodec.entry(KEY, cut, 0)).isEqualTo(bytes == LARGE_BYTES ? first : null);
+    }
+
     /// The seal is intact, so only the checksums of the entries can find the wrong bytes.
     @ParameterizedTest
     @ValueSource(ints = {SMALL_BYTES, LARGE_BYTES})
