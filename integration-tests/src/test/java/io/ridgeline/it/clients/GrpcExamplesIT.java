@@ -76,8 +76,8 @@ class GrpcExamplesIT {
         String commands =
                 CodeBlock.of(sources.resolve("README.md"), "sh run")
                         .replace("localhost:8080", "127.0.0.1:" + port);
-        return Command.of(folder, "bash", "-e", "-c", commands)
-                .in(sources)
+        // The files with the output must not end up among the sources.
+        return Command.bash(folder, "cd \"$1\"\n" + commands, sources.toString())
                 .with("PATH", PYTHON + ":" + System.getenv("PATH"))
                 .start();
     }

@@ -35,6 +35,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.assertj.core.api.InstanceOfAssertFactories;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -116,14 +117,14 @@ class DatabaseFailureTest {
     /// Waits until the writer has synced more entries.
     private static void awaitMore(AtomicLong synced, Future<?> writer) throws Exception {
         long before = synced.get();
-        long deadline = System.nanoTime() + Duration.ofMinutes(1).toNanos();
-        while (synced.get() < before + 200) {
-            if (writer.isDone()) {
-                writer.get();
-            }
-            assertThat(System.nanoTime()).as("time").isLessThan(deadline);
-            Thread.sleep(5);
+        Awaitility.await()
+                .atMost(Duration.ofMinutes(1))
+                .pollInterval(Duration.ofMillis(5))
+                .until(() -> synced.get() >= before + 200 || writer.isDone());
+        if (writer.isDone()) {
+            writer.get();
         }
+        assertThat(synced).hasValueGreaterThanOrEqualTo(before + 200);
     }
 
     @Test
