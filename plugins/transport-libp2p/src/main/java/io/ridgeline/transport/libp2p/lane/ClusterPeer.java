@@ -22,15 +22,13 @@ final class ClusterPeer {
     private final NodeId node;
     private final PeerId peerId;
     private final P2pHost host;
-    private final MessageHandler handler;
+    private final PeerHandler handler;
     private final Executor executor;
     private final long queueBytesMax;
 
     private final Map<P2pConnection, PeerLink> links = new LinkedHashMap<>();
     private final Map<HandshakeFailure, Long> failures = new EnumMap<>(HandshakeFailure.class);
-    private final MessageDispatcher.HandlerState handlerState =
-            new MessageDispatcher.HandlerState();
-    private CompletionStage<@Nullable Void> previous = CompletableFuture.completedFuture(null);
+    private CompletionStage<?> previous = CompletableFuture.completedFuture(null);
     private volatile @Nullable PeerLink activeLink;
     private long connectionsOpened;
     private long violations;
@@ -48,7 +46,7 @@ final class ClusterPeer {
         this.node = node;
         this.peerId = peerId;
         this.host = host;
-        this.handler = handler;
+        this.handler = new PeerHandler(node, handler);
         this.executor = executor;
         this.queueBytesMax = queueBytesMax;
     }
@@ -72,7 +70,7 @@ final class ClusterPeer {
 
     synchronized void onOpened(P2pConnection connection) {
         connectionsOpened++;
-        MessageDispatcher dispatcher = new MessageDispatcher(node, handler, executor, handlerState);
+        MessageDispatcher dispatcher = new MessageDispatcher(handler, executor);
         links.put(connection, new PeerLink(host, connection, dispatcher, queueBytesMax));
         chooseLink();
     }
@@ -90,8 +88,11 @@ final class ClusterPeer {
         if (link.equals(activeLink)) {
             activeLink = null;
         }
-        link.end(reason, preferred() == null);
+        link.end(reason);
         chooseLink();
+        if (activeLink == null) {
+            previous = previous.thenRunAsync(handler::onDisconnected, executor);
+        }
     }
 
     private @Nullable PeerLink preferred() {
@@ -114,7 +115,7 @@ final class ClusterPeer {
             return;
         }
         if (current != null) {
-            current.end("another connection took over", false);
+            current.end("another connection took over");
         }
         activeLink = next;
         next.begin(previous);

@@ -1,8 +1,6 @@
 package io.ridgeline.transport.libp2p.lane;
 
-import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.transport.Lane;
-import io.ridgeline.spi.transport.MessageHandler;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -14,13 +12,11 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /// Passes the events of one connection to the message handler: connected, then messages in order
-/// per lane, then disconnected, unless another connection to the peer takes over.
+/// per lane.
 ///
 /// Starts when the dispatcher of the previous connection is done. Until then messages are queued,
 /// limited by the credit of their lane.
 final class MessageDispatcher {
-    private static final System.Logger LOG = System.getLogger(MessageDispatcher.class.getName());
-
     private record Received(ByteBuffer message, Runnable handled) {}
 
     private static final class LaneQueue {
@@ -28,28 +24,16 @@ final class MessageDispatcher {
         boolean running;
     }
 
-    /// Whether the handler considers the peer connected. Shared by the dispatchers of a peer, of
-    /// which only one is active at a time.
-    static final class HandlerState {
-        private volatile boolean connected;
-    }
-
-    private final NodeId peer;
-    private final MessageHandler handler;
-    private final HandlerState handlerState;
+    private final PeerHandler handler;
     private final Executor executor;
     private final Map<Lane, LaneQueue> lanes = new EnumMap<>(Lane.class);
     private final CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
     private boolean begun;
     private boolean open;
     private boolean ended;
-    private boolean peerDisconnected;
 
     /// @param executor runs the calls of the handler
-    MessageDispatcher(
-            NodeId peer, MessageHandler handler, Executor executor, HandlerState handlerState) {
-        this.handlerState = handlerState;
-        this.peer = peer;
+    MessageDispatcher(PeerHandler handler, Executor executor) {
         this.handler = handler;
         this.executor = executor;
         for (Lane lane : Lane.values()) {
@@ -83,11 +67,10 @@ final class MessageDispatcher {
             }
         }
         if (endedEarly) {
-            finish();
+            done.complete(null);
             return;
         }
-        handlerState.connected = true;
-        call(() -> handler.onConnected(peer));
+        handler.onConnected();
         synchronized (this) {
             open = true;
         }
@@ -140,23 +123,20 @@ final class MessageDispatcher {
                     break;
                 }
             }
-            call(() -> handler.onMessage(peer, lane, next.message()));
+            handler.onMessage(lane, next.message());
             next.handled().run();
         }
         finishIfIdle();
     }
 
     /// The connection has ended. Messages that have been received are still handled.
-    ///
-    /// @param last whether no other connection to the peer takes over
-    void end(boolean last) {
+    void end() {
         boolean neverStarted;
         synchronized (this) {
             if (ended) {
                 return;
             }
             ended = true;
-            peerDisconnected = last;
             neverStarted = !begun;
             if (neverStarted) {
                 lanes.values().forEach(queue -> queue.messages.clear());
@@ -182,30 +162,8 @@ final class MessageDispatcher {
                             .anyMatch(each -> each.running || !each.messages.isEmpty())) {
                 return;
             }
-            // Ensures that finish() runs only once.
             open = false;
         }
-        finish();
-    }
-
-    private void finish() {
-        if (peerDisconnected && handlerState.connected) {
-            handlerState.connected = false;
-            call(() -> handler.onDisconnected(peer));
-        }
         done.complete(null);
-    }
-
-    /// Calls the handler. An exception loses one message, as the network may, and does not stop the
-    /// others.
-    private void call(Runnable action) {
-        try {
-            action.run();
-        } catch (RuntimeException e) {
-            LOG.log(
-                    System.Logger.Level.ERROR,
-                    "internal error in the message handler for node " + peer + "; continuing",
-                    e);
-        }
     }
 }

@@ -61,12 +61,10 @@ final class PeerLink {
     }
 
     /// Closes the lanes because the connection has ended, or another one takes over.
-    ///
-    /// @param last whether no other connection to the peer exists
-    void end(String reason, boolean last) {
+    void end(String reason) {
         sendQueues.values().forEach(SendQueue::close);
         connection.execute(() -> senders.values().forEach(sender -> sender.close(reason)));
-        dispatcher.end(last);
+        dispatcher.end();
     }
 
     /// {@return whether the lanes have been closed; they cannot be opened again}

@@ -27,7 +27,7 @@ class Libp2pTransportTest {
 
     private final TestCluster cluster = new TestCluster(A, B, C);
     private final TestTopology topologyA = new TestTopology(cluster.view(A, B));
-    private final TestTopology topologyB = new TestTopology(cluster.view(B, A));
+    private final TestTopology topologyB = new TestTopology(cluster.listeningView(B, A));
     private final Libp2pTransport a = cluster.transport(A, topologyA);
 
     @AfterEach

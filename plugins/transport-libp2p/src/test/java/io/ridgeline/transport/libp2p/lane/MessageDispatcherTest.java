@@ -20,8 +20,6 @@ class MessageDispatcherTest {
 
     private final List<String> events = new ArrayList<>();
     private final Deque<Runnable> tasks = new ArrayDeque<>();
-    private final MessageDispatcher.HandlerState handlerState =
-            new MessageDispatcher.HandlerState();
 
     private final MessageHandler handler =
             new MessageHandler() {
@@ -45,7 +43,7 @@ class MessageDispatcherTest {
             };
 
     private MessageDispatcher dispatcher() {
-        return new MessageDispatcher(PEER, handler, tasks::add, handlerState);
+        return new MessageDispatcher(new PeerHandler(PEER, handler), tasks::add);
     }
 
     private void run() {
@@ -71,31 +69,31 @@ class MessageDispatcherTest {
         add(dispatcher, Lane.CONTROL, 1);
         dispatcher.begin(now());
         add(dispatcher, Lane.CONTROL, 2);
-        dispatcher.end(true);
+        dispatcher.end();
         add(dispatcher, Lane.CONTROL, 3);
         assertThat(events).isEmpty();
         assertThat(dispatcher.done().toCompletableFuture()).isNotDone();
 
         run();
 
-        // The handler was not notified of the connection, so it must not hear of its end.
         assertThat(events).isEmpty();
         assertThat(dispatcher.done().toCompletableFuture()).isCompleted();
     }
 
     @Test
-    void receivedMessagesAreHandledBeforeTheDisconnectIsReported() {
+    void receivedMessagesAreHandledBeforeTheDispatcherIsDone() {
         MessageDispatcher dispatcher = dispatcher();
+        var _ = dispatcher.done().thenRun(() -> events.add("done"));
         dispatcher.begin(now());
         run();
         add(dispatcher, Lane.CONTROL, 1);
         add(dispatcher, Lane.CONTROL, 2);
-        dispatcher.end(true);
+        dispatcher.end();
         add(dispatcher, Lane.CONTROL, 3);
         run();
 
         assertThat(events)
-                .containsExactly("+", "CONTROL 1", "handled 1", "CONTROL 2", "handled 2", "-");
+                .containsExactly("+", "CONTROL 1", "handled 1", "CONTROL 2", "handled 2", "done");
     }
 
     @Test
@@ -121,33 +119,19 @@ class MessageDispatcherTest {
         assertThat(events).containsExactly("+");
 
         add(first, Lane.CONTROL, 1);
-        first.end(false);
+        first.end();
         run();
-        second.end(true);
+        second.end();
         run();
 
         assertThat(events)
-                .containsExactly("+", "CONTROL 1", "handled 1", "+", "CONTROL 2", "handled 2", "-");
-    }
-
-    @Test
-    void theDisconnectIsReportedEvenIfTheLastConnectionNeverStarted() {
-        MessageDispatcher first = dispatcher();
-        first.begin(now());
-        run();
-        MessageDispatcher second = dispatcher();
-        second.begin(first.done());
-        first.end(false);
-        second.end(true);
-        run();
-
-        assertThat(events).containsExactly("+", "-");
+                .containsExactly("+", "CONTROL 1", "handled 1", "+", "CONTROL 2", "handled 2");
     }
 
     @Test
     void aDispatcherThatNeverStartedIsDoneImmediately() {
         MessageDispatcher dispatcher = dispatcher();
-        dispatcher.end(true);
+        dispatcher.end();
         run();
 
         assertThat(events).isEmpty();

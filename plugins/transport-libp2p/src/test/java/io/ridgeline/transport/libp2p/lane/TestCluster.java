@@ -52,6 +52,13 @@ final class TestCluster implements AutoCloseable {
         return new ClusterView(self, members);
     }
 
+    /// {@return a view in which a node cannot reach another, and so waits to be dialled} If both
+    /// dial, a second connection can follow the first, even after one of them has stopped.
+    ClusterView listeningView(NodeId self, NodeId other) {
+        Member unreachable = TestTopology.member(other, FreePorts.tcp(), identity(other).peerId());
+        return new ClusterView(self, List.of(member(self), unreachable));
+    }
+
     Libp2pTransport transport(NodeId node, TestTopology topology) {
         return transport(node, topology, QUEUE_BYTES);
     }
