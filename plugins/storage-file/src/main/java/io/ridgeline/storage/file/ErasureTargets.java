@@ -1,5 +1,6 @@
 package io.ridgeline.storage.file;
 
+import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.StorageException;
 import io.ridgeline.storage.file.packed.BlockAddress;
@@ -49,7 +50,8 @@ final class ErasureTargets {
         return keysBySegment.getOrDefault(segment, List.of());
     }
 
-    /// {@return the indexes of the entries with erased events; only one call is allowed}
+    /// {@return the indexes of the entries whose tags must leave the index; only one call is
+    /// allowed}
     long[] indexes() {
         return indexes.build().toArray();
     }
@@ -79,7 +81,9 @@ final class ErasureTargets {
     private @Nullable Entry next(FileLogReader reader) {
         if (nextSequence < sequences.length) {
             Entry entry = check(reader, reader.indexOfEvent(sequences[nextSequence++]));
-            indexes.add(entry.index());
+            if (mayHaveTagPostings(entry)) {
+                indexes.add(entry.index());
+            }
             while (nextSequence < sequences.length
                     && sequences[nextSequence] <= entry.transaction().lastSequence()) {
                 nextSequence++;
@@ -89,6 +93,16 @@ final class ErasureTargets {
         long index = locksIndex > done.lastLocksIndex() ? reader.previousLocks(locksIndex) : 0;
         locksIndex = index - 1;
         return index > done.lastLocksIndex() ? check(reader, index) : null;
+    }
+
+    /// Tags are the only content with postings. A purge, or an interrupted job, removes them from
+    /// the entry alone.
+    private static boolean mayHaveTagPostings(Entry stored) {
+        boolean found = stored.isPurged() || stored.isErased();
+        for (Events event = stored.transaction().events(); !found && event.next(); ) {
+            found = event.tagCount() > 0;
+        }
+        return found;
     }
 
     private Entry check(FileLogReader reader, long index) {

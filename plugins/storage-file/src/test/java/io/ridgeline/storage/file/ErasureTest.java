@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
+import io.ridgeline.spi.event.NewEvent;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Tag;
 import io.ridgeline.spi.storage.Condition;
@@ -491,6 +492,39 @@ class ErasureTest {
         store.assertNoTrace();
         assertThat(store.problems()).isEmpty();
         store.assertEntries();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theIndexIsSearchedOnlyForEventsWithTags(boolean hasTags) {
+        store.disk.shareMappings();
+        byte[] data = SECRET.getBytes(StandardCharsets.UTF_8);
+        List<Tag> tags = hasTags ? List.of(SECRET_TAG) : List.of();
+        NewEvent event =
+                new NewEvent(
+                        new UUID(7, 7),
+                        "s",
+                        "T",
+                        "",
+                        0,
+                        0,
+                        tags,
+                        ByteBuffer.allocate(0),
+                        ByteBuffer.wrap(data));
+        store.secrets.add(0L);
+        store.append(TestEntries.next(store.log(), P, 1, "k", List.of(event)));
+        store.fill(200);
+        store.erase();
+        // An erasure that read these postings would wait for a new index.
+        store.disk.paths().stream()
+                .filter(path -> path.endsWith("filters"))
+                .forEach(path ->
+                        store.disk.flip(
+                                path, StoredPostings.inLastBlock(store.disk.bytes(path)), 0x40));
+        store.finish();
+
+        assertThat(store.filesWith(ByteBuffer.wrap(data))).isEmpty();
+        assertThat(store.isDone()).isNotEqualTo(hasTags);
     }
 
     @Test

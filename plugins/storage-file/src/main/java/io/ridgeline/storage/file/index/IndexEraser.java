@@ -26,7 +26,7 @@ public final class IndexEraser implements AutoCloseable {
 
     private boolean isDone;
 
-    /// @param erasedIndexes the entries with erased events, by log id
+    /// @param erasedIndexes the entries that may have had erased tags, by log id
     /// @param hasDroppedLogs whether the runs may have postings of dropped logs
     public IndexEraser(
             BucketFolder folder,

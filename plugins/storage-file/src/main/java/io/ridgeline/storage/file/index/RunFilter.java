@@ -21,8 +21,8 @@ final class RunFilter implements RunRewrite {
     /// The number of keys in memory. With more, the run is filtered several times.
     private static final int KEYS_MAX = 1 << 20;
 
-    private static final int STEP_ENTRIES = 1_000;
-    private static final int STEP_ROWS = 100_000;
+    private static final int STEP_ENTRIES = 100;
+    private static final int STEP_ROWS = 20_000;
 
     private final BucketFolder folder;
     private final IndexCompactor compactor;

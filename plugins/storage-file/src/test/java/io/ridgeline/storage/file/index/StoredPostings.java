@@ -7,6 +7,7 @@ import io.ridgeline.storage.file.disk.Disk;
 import io.ridgeline.storage.file.disk.MirroredFile;
 import io.ridgeline.storage.file.manifest.Manifest;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.Objects;
 import java.util.Set;
@@ -42,6 +43,12 @@ public final class StoredPostings {
             }
         }
         return count;
+    }
+
+    /// {@return the offset of a byte in the last block of a table}
+    public static long inLastBlock(byte[] table) {
+        int directoryField = table.length - BlockReader.FOOTER_BYTES + 32;
+        return ByteBuffer.wrap(table).getLong(directoryField) - 1;
     }
 
     private static boolean hasAny(Disk disk, String path, Set<Long> keys) throws IOException {
