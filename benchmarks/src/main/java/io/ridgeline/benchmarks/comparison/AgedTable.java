@@ -24,8 +24,6 @@ final class AgedTable {
     private static final String UNPACKED_COPY = "unpacked";
     private static final int FIRST_ERASED = WARM_UP_STREAMS;
     private static final int LATER_ERASURES = 8;
-    private static final Duration WARM_UP_TIME = Duration.ofSeconds(40);
-    private static final Duration LATENCY_TIME = Duration.ofSeconds(15);
     private static final Duration SETTLED_TIME = Duration.ofSeconds(3);
     private static final long SETTLED_BYTES_MAX = 1 << 20;
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
@@ -70,7 +68,15 @@ final class AgedTable {
             // The nodes may still be merging the index of the fill.
             settledBytes(unpackedNode);
             settledBytes(node);
-            packedBytes = measurePacking(node, client, unpacked);
+            long unpackedBytes = bytesPerEvent();
+            PacedCommands commands = new PacedCommands(client);
+            WorkImpact packing = measurePacking(node, commands);
+            packedBytes = bytesPerEvent();
+            AlternatingReads reads = AlternatingReads.measure(unpacked, client, store.streams());
+            addReads(unpackedBytes, packedBytes, reads);
+            row("%s", WorkImpact.HEAD);
+            row("%s", packing.row("packing all segments"));
+            measureErasures(node, client, commands);
         }
         Processes.delete(copy);
         measureCold(packedBytes);
@@ -90,25 +96,19 @@ final class AgedTable {
         table.append(line).append('\n');
     }
 
-    /// {@return the bytes on disk for a packed event}
-    private long measurePacking(
-            RidgelineCluster node, RidgelineClient client, RidgelineClient unpacked)
+    /// The commands run only at the beginning, since their events add to the size of the store.
+    private WorkImpact measurePacking(RidgelineCluster node, PacedCommands commands)
             throws IOException {
-        long unpackedBytes = bytesPerEvent();
-        // The first such calls make this JVM compile gRPC again, which would delay the commands.
-        require(
-                STREAM_EVENTS,
-                client.erasures().preview(Erase.stream(AgedStore.stream(0))).events());
-        var _ = client.erasures().receipt();
-        PacedCommands commands = new PacedCommands(client, WARM_UP_TIME);
-        double usualMillis = usualP99Millis(node, commands);
+        settledBytes(node);
+        commands.measureUsual();
         store.setWrittenAt(Instant.EPOCH);
         long began = System.nanoTime();
-        double packingMillis = commands.p99Millis(PacedCommands.until(LATENCY_TIME));
+        WorkImpact impact = commands.sample();
         store.awaitPacking();
-        double packingSeconds = (System.nanoTime() - began) / 1e9;
-        long packedBytes = bytesPerEvent();
-        AlternatingReads reads = AlternatingReads.measure(unpacked, client, store.streams());
+        return impact.withSeconds((System.nanoTime() - began) / 1e9);
+    }
+
+    private void addReads(long unpackedBytes, long packedBytes, AlternatingReads reads) {
         row("| %d million events, cached | not packed | packed |", millions);
         row("| --- | --- | --- |");
         row("| bytes on disk for an event | %d | %d |", unpackedBytes, packedBytes);
@@ -118,60 +118,30 @@ final class AgedTable {
         row(
                 "| events replayed per second | %,.0f | %,.0f |%n",
                 reads.unpacked().replayedPerSecond(), reads.packed().replayedPerSecond());
-        row("| work | time | written | commands per second | usual p99 | p99 meanwhile |");
-        row("| --- | --- | --- | --- | --- | --- |");
-        workRow("packing all segments", packingSeconds, commands, usualMillis, packingMillis);
+    }
+
+    private void measureErasures(
+            RidgelineCluster node, RidgelineClient client, PacedCommands commands)
+            throws IOException {
         // The commands have paused for minutes, and the machine may have changed its speed.
         commands.calibrate();
-        usualMillis = usualP99Millis(node, commands);
-        measureErasures(
-                client, commands, usualMillis, "the first erasure of a stream", FIRST_ERASED, 1);
-        measureErasures(
-                client, commands, usualMillis, "later ones", FIRST_ERASED + 1, LATER_ERASURES);
-        long written = settledBytes(node);
-        began = System.nanoTime();
-        erase(client, FIRST_ERASED + 1 + LATER_ERASURES);
-        row(
-                "| a later one, without commands | %.1f s | %.1f MB | | | |%n",
-                (System.nanoTime() - began) / 1e9, (node.bytesWritten() - written) / 1e6);
-        return packedBytes;
-    }
-
-    /// {@return the p99 once the node has finished the work that earlier commands have caused}
-    private static double usualP99Millis(RidgelineCluster node, PacedCommands commands)
-            throws IOException {
         settledBytes(node);
-        return commands.p99Millis(PacedCommands.until(LATENCY_TIME));
-    }
-
-    private void workRow(
-            String work,
-            double seconds,
-            PacedCommands commands,
-            double usualMillis,
-            double millis) {
-        row(
-                "| %s | %.1f s | | %,.0f | %.1f ms | %.1f ms |",
-                work, seconds, commands.perSecond(), usualMillis, millis);
-    }
-
-    /// Erases streams one after the other, while commands run.
-    private void measureErasures(
-            RidgelineClient client,
-            PacedCommands commands,
-            double usualMillis,
-            String title,
-            int first,
-            int count) {
-        long began = System.nanoTime();
-        double p99Millis =
-                commands.p99MillisDuring(() -> {
-                    for (int stream = first; stream < first + count; stream++) {
-                        erase(client, stream);
+        commands.measureUsual();
+        WorkImpact first = commands.during(() -> erase(client, FIRST_ERASED));
+        row("%s", first.row("the first erasure of a stream"));
+        WorkImpact later =
+                commands.during(() -> {
+                    for (int count = 1; count <= LATER_ERASURES; count++) {
+                        erase(client, FIRST_ERASED + count);
                     }
                 });
-        double seconds = (System.nanoTime() - began) / 1e9 / count;
-        workRow(title, seconds, commands, usualMillis, p99Millis);
+        row("%s%n", later.withSeconds(later.seconds() / LATER_ERASURES).row("each later one"));
+        long written = settledBytes(node);
+        long began = System.nanoTime();
+        erase(client, FIRST_ERASED + LATER_ERASURES + 1);
+        row(
+                "Without commands, a later erasure takes %.1f s and writes %.1f MB.%n",
+                (System.nanoTime() - began) / 1e9, (node.bytesWritten() - written) / 1e6);
     }
 
     /// {@return the bytes that the node has written, once its background work has ended}

@@ -13,7 +13,6 @@ import java.util.List;
 /// Measures [PacedCommands] while a node merges its index, is backed up, or is rebuilt. [AgedTable]
 /// does so for packing and erasing.
 final class BackgroundWorkTable {
-    private static final Duration USUAL_TIME = Duration.ofSeconds(15);
     private static final Duration FAILOVER_TIME = Duration.ofSeconds(5);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
     private static final Duration MERGE_TIME_MAX = Duration.ofMinutes(10);
@@ -29,12 +28,7 @@ final class BackgroundWorkTable {
 
     private final Path root;
     private final Path folder;
-    private final StringBuilder table =
-            new StringBuilder(
-                    """
-                    | work | takes | commands per second | usual p99 | p99 meanwhile | ratio |
-                    | --- | --- | --- | --- | --- | --- |
-                    """);
+    private final StringBuilder table = new StringBuilder(WorkImpact.HEAD).append('\n');
     private int filledStreams;
 
     /// @param folder an empty directory
@@ -57,12 +51,12 @@ final class BackgroundWorkTable {
             AgedStore store = new AgedStore(home.resolve("data"), 0, false);
             fillUntil(MERGED_RUNS - 1, store, client);
             PacedCommands commands = new PacedCommands(client);
-            double usualMillis = commands.p99Millis(PacedCommands.until(USUAL_TIME));
+            commands.measureUsual();
             fillUntil(MERGED_RUNS, store, client);
             String size = "%.1f million events".formatted(filledStreams * STREAM_EVENTS / 1e6);
-            row("merging the index of " + size, commands, usualMillis, () -> awaitMerge(store));
-            usualMillis = commands.p99Millis(PacedCommands.until(USUAL_TIME));
-            row("a backup of these", commands, usualMillis, () -> backUp(node, home));
+            row("merging the index of " + size, commands.during(() -> awaitMerge(store)));
+            commands.measureUsual();
+            row("a backup of these", commands.during(() -> backUp(node, home)));
         }
     }
 
@@ -108,34 +102,20 @@ final class BackgroundWorkTable {
             Path data = home.resolve("data");
             new AgedStore(data, 1_000_000 / STREAM_EVENTS, false).fill(client);
             PacedCommands commands = new PacedCommands(client);
-            double usualMillis = commands.p99Millis(PacedCommands.until(USUAL_TIME));
+            commands.measureUsual();
             WipedNode node = WipedNode.of(cluster, data);
             // The failover and the start of a JVM on the same processors are not part of a rebuild.
-            double _ = commands.p99Millis(PacedCommands.until(FAILOVER_TIME));
+            var _ = commands.during(() -> Processes.pause(FAILOVER_TIME));
             node.start(root);
             row(
                     "rebuilding one of three nodes with a million events",
-                    commands,
-                    usualMillis,
-                    () -> node.awaitRebuild(1));
+                    commands.during(() -> node.awaitRebuild(1)));
         }
     }
 
-    private void row(
-            String title, PacedCommands commands, double usualMillis, PacedCommands.Work work) {
-        long began = System.nanoTime();
-        double millis = commands.p99MillisDuring(work);
-        String row =
-                "| %s | %.0f s | %,.0f | %.1f ms | %.1f ms | %.1f |%n"
-                        .formatted(
-                                title,
-                                (System.nanoTime() - began) / 1e9,
-                                commands.perSecond(),
-                                usualMillis,
-                                millis,
-                                millis / usualMillis);
+    private void row(String work, WorkImpact impact) {
         // Standard output has nothing but the table.
-        System.err.print(row);
-        table.append(row);
+        System.err.println(impact.row(work));
+        table.append(impact.row(work)).append('\n');
     }
 }

@@ -1,5 +1,7 @@
 package io.ridgeline.benchmarks.comparison;
 
+import io.ridgeline.benchmarks.process.Processes;
+import io.ridgeline.client.Erase;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
 import java.io.IOException;
@@ -14,57 +16,68 @@ import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 
 /// Commands at a third of the full rate, each of which loads a short stream and appends to it.
-/// Latencies count from the time at which a command was due.
+/// Latencies count from the time at which a command was due. The node must have an [AgedStore].
 final class PacedCommands {
     private static final int CALLERS = 16;
     private static final int STREAM_EVENTS = 10;
+    private static final Duration WARM_UP = Duration.ofSeconds(40);
     private static final Duration CALIBRATION = Duration.ofSeconds(8);
+    private static final Duration SAMPLE = Duration.ofSeconds(15);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
     private final RidgelineClient client;
     private final AtomicLong streams = new AtomicLong();
-    private final Duration warmUp;
     private long intervalNanos;
+    private double usualMillis;
 
     /// Work beside the commands.
     interface Work {
         void run() throws IOException;
     }
 
-    /// Measures the full rate, after a short warm-up.
-    PacedCommands(RidgelineClient client) {
-        this(client, CALIBRATION);
-    }
-
     /// Measures the full rate, after a warm-up.
-    PacedCommands(RidgelineClient client, Duration warmUp) {
+    PacedCommands(RidgelineClient client) {
         this.client = client;
-        this.warmUp = warmUp;
         calibrate();
     }
 
     /// Measures the full rate anew, after another warm-up.
     void calibrate() {
-        run(0, until(warmUp));
-        intervalNanos = 3 * CALIBRATION.toNanos() / run(0, until(CALIBRATION)).getTotalCount();
+        runDuring(0, this::makeRareCalls);
+        Histogram full = runDuring(0, () -> Processes.pause(CALIBRATION));
+        intervalNanos = 3 * CALIBRATION.toNanos() / full.getTotalCount();
     }
 
-    /// {@return a condition that holds from a time on}
-    static BooleanSupplier until(Duration time) {
-        long end = System.nanoTime() + time.toNanos();
-        return () -> System.nanoTime() - end >= 0;
+    /// Otherwise this JVM would compile gRPC again at the first erasure, and so delay the commands.
+    /// These calls change nothing.
+    private void makeRareCalls() throws IOException {
+        long end = System.nanoTime() + WARM_UP.toNanos();
+        while (System.nanoTime() - end < 0) {
+            var _ = client.erasures().preview(Erase.stream(AgedStore.stream(0)));
+            var _ = client.erasures().receipt();
+            Processes.pause(POLL_INTERVAL);
+        }
     }
 
-    double perSecond() {
-        return 1e9 / intervalNanos;
+    /// Measures the p99 with which later ones are compared.
+    void measureUsual() {
+        usualMillis = sample().millis();
     }
 
-    /// {@return the 99th percentile of the commands until a condition holds}
-    double p99Millis(BooleanSupplier isOver) {
-        return run(intervalNanos, isOver).getValueAtPercentile(99) / 1e6;
+    /// Runs commands for some seconds, during work that a node does by itself.
+    WorkImpact sample() {
+        return during(() -> Processes.pause(SAMPLE));
     }
 
-    /// {@return the 99th percentile of the commands while another thread does some work}
-    double p99MillisDuring(Work work) {
+    /// Runs commands while another thread does some work.
+    WorkImpact during(Work work) {
+        long began = System.nanoTime();
+        double millis = runDuring(intervalNanos, work).getValueAtPercentile(99) / 1e6;
+        double seconds = (System.nanoTime() - began) / 1e9;
+        return new WorkImpact(seconds, 1e9 / intervalNanos, usualMillis, millis);
+    }
+
+    private Histogram runDuring(long interval, Work work) {
         CompletableFuture<?> done =
                 CompletableFuture.runAsync(() -> {
                     try {
@@ -73,9 +86,9 @@ final class PacedCommands {
                         throw new UncheckedIOException(e);
                     }
                 });
-        double millis = p99Millis(done::isDone);
+        Histogram nanos = run(interval, done::isDone);
         done.join();
-        return millis;
+        return nanos;
     }
 
     private Histogram run(long interval, BooleanSupplier isOver) {

@@ -1,0 +1,30 @@
+package io.ridgeline.benchmarks.comparison;
+
+/// How some background work has delayed [PacedCommands].
+///
+/// @param seconds the time that the work has taken
+/// @param usualMillis the p99 without the work
+/// @param millis the p99 during it
+record WorkImpact(double seconds, double commandsPerSecond, double usualMillis, double millis) {
+    /// The head of a table of [rows][#row] in Markdown.
+    static final String HEAD =
+            """
+            | work | takes | commands per second | usual p99 | p99 meanwhile | ratio |
+            | --- | --- | --- | --- | --- | --- |\
+            """;
+
+    WorkImpact withSeconds(double other) {
+        return new WorkImpact(other, commandsPerSecond, usualMillis, millis);
+    }
+
+    String row(String work) {
+        return "| %s | %.0f s | %,.0f | %.1f ms | %.1f ms | %.1f |"
+                .formatted(
+                        work,
+                        seconds,
+                        commandsPerSecond,
+                        usualMillis,
+                        millis,
+                        millis / usualMillis);
+    }
+}
