@@ -24,7 +24,7 @@ final class BlockCodec {
 
     /// {@return the stored form of a block}
     ///
-    /// @throws CompressionException if the result does not decompress to the entries
+    /// @throws CompressionException if the result does not decompress to intact entries
     static ByteBuffer encode(long key, List<PackedRecord> records) throws CompressionException {
         if (records.size() == 1) {
             return encodeWhole(key, PackedRecord.join(records));
@@ -34,7 +34,10 @@ final class BlockCodec {
                 content.limit() > DeltaFrame.CONTENT_BYTES_MAX
                         ? zstdFrame(key, content)
                         : deltaFrame(key, content);
-        return verified(stored, records.equals(entries(key, stored)));
+        return verified(
+                stored,
+                records.stream().allMatch(EntryChecksums::isIntact)
+                        && records.equals(entries(key, stored)));
     }
 
     private static ByteBuffer deltaFrame(long key, ByteBuffer content) {

@@ -52,9 +52,13 @@ final class DeltaFrame {
 
     private static final VarHandle LONGS =
             MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+    private static final VarHandle INTS =
+            MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
 
-    /// A short copy always writes this many bytes, so the content is padded.
+    /// A short copy always writes this many bytes, or half of them, so the content is padded.
     private static final int STRIDE_BYTES = 4 * Long.BYTES;
+
+    private static final int HALF_STRIDE_BYTES = STRIDE_BYTES / 2;
 
     private final byte[] in;
     private final byte[] content;
@@ -81,7 +85,7 @@ final class DeltaFrame {
     /// {@return the content of the frame at an offset; null if it is malformed} Most damage only
     /// garbles the content, so check the [Seal] first.
     ///
-    /// @param in has at least three more bytes after the frame
+    /// @param in has at least four more bytes after the frame
     static @Nullable ByteBuffer decode(byte[] in, int offset) {
         try {
             DeltaFrame frame = open(in, offset);
@@ -113,69 +117,97 @@ final class DeltaFrame {
     /// @throws IndexOutOfBoundsException if the frame is malformed
     void decodeTo(int contentEnd) {
         int wanted = Math.min(contentEnd, content.length - STRIDE_BYTES);
+        // With fields in place of these variables, the loop is much slower.
+        int at = next;
+        int back = distance;
         int end = decodedBytes;
         while (end < wanted) {
-            int instruction = in[next++] & 0xFF;
-            int length;
+            int instruction = in[at++] & 0xFF;
+            int mask = (instruction & ~JUMP_LENGTH_MASK) == JUMP ? JUMP_LENGTH_MASK : LENGTH_MASK;
+            int length = 1 + (instruction & mask);
+            if (length > mask) {
+                length += varint(at) & CONTENT_BYTES_MAX;
+                at = varintEnd(at);
+            }
             if (instruction >= COPY) {
-                length = length(instruction, LENGTH_MASK);
-                content[end] = in[next];
-                content[end + 1] = in[next + 1];
-                content[end + 2] = in[next + 2];
+                INTS.set(content, end, (int) INTS.get(in, at));
                 int literals = (instruction >> LENGTH_BITS) & COPY_LITERALS_MAX;
-                next += literals;
+                at += literals;
                 end += literals;
-                copy(end, length);
+                repeat(back, end, length);
             } else if (instruction >= JUMP) {
-                length = length(instruction, JUMP_LENGTH_MASK);
-                int zigzag = varint();
-                distance += (zigzag >>> 1) ^ -(zigzag & 1);
-                copy(end, length);
+                int zigzag = varint(at);
+                at = varintEnd(at);
+                back += (zigzag >>> 1) ^ -(zigzag & 1);
+                repeat(back, end, length);
             } else if (instruction >= DIGITS) {
-                length = length(instruction, LENGTH_MASK);
-                copyWithDigits(end, length);
+                at = repeatWithDigits(at, back, end, length);
             } else {
-                length = length(instruction, LENGTH_MASK);
-                System.arraycopy(in, next, content, end, length);
-                next += length;
+                copyLiterals(at, end, length);
+                at += length;
             }
             end += length;
         }
+        next = at;
+        distance = back;
         decodedBytes = end;
     }
 
-    private int length(int instruction, int mask) {
-        int bits = instruction & mask;
-        return 1 + (bits < mask ? bits : mask + (varint() & CONTENT_BYTES_MAX));
-    }
-
-    private int varint() {
-        int value = in[next++];
+    private int varint(int at) {
+        int value = in[at];
         if (value < 0) {
-            value = (value & 0x7F) | (in[next++] << 7);
+            value = (value & 0x7F) | (in[at + 1] << 7);
         }
-        return value < 0 ? (value & 0x3FFF) | (in[next++] << 14) : value;
+        return value < 0 ? (value & 0x3FFF) | (in[at + 2] << 14) : value;
     }
 
-    private void copy(int to, int length) {
-        int from = to - distance;
-        if (length > distance) {
+    private int varintEnd(int at) {
+        if (in[at] >= 0) {
+            return at + 1;
+        }
+        return in[at + 1] >= 0 ? at + 2 : at + 3;
+    }
+
+    private void repeat(int back, int to, int length) {
+        int from = to - back;
+        if (length > back || length > STRIDE_BYTES) {
+            repeatExactly(from, to, length);
+        } else {
+            copyHalfStride(content, from, to);
+            copyHalfStride(content, from + HALF_STRIDE_BYTES, to + HALF_STRIDE_BYTES);
+        }
+    }
+
+    private void repeatExactly(int from, int to, int length) {
+        if (from + length <= to) {
+            System.arraycopy(content, from, content, to, length);
+        } else {
             for (int i = 0; i < length; i++) {
                 content[to + i] = content[from + i];
             }
-        } else if (length > STRIDE_BYTES) {
-            System.arraycopy(content, from, content, to, length);
-        } else {
-            for (int i = 0; i < STRIDE_BYTES; i += Long.BYTES) {
-                LONGS.set(content, to + i, longAt(content, from + i));
-            }
         }
     }
 
-    private void copyWithDigits(int to, int length) {
-        int half = 2 * next;
+    private void copyLiterals(int from, int to, int length) {
+        if (length <= HALF_STRIDE_BYTES && from + HALF_STRIDE_BYTES <= in.length) {
+            copyHalfStride(in, from, to);
+        } else {
+            System.arraycopy(in, from, content, to, length);
+        }
+    }
+
+    private void copyHalfStride(byte[] source, int from, int to) {
+        long first = longAt(source, from);
+        long second = longAt(source, from + Long.BYTES);
+        LONGS.set(content, to, first);
+        LONGS.set(content, to + Long.BYTES, second);
+    }
+
+    /// {@return the offset in the input after the digits}
+    private int repeatWithDigits(int digitsAt, int back, int to, int length) {
+        int half = 2 * digitsAt;
         for (int at = to; at < to + length; at++) {
-            byte character = content[at - distance];
+            byte character = content[at - back];
             if (digitValue(character) >= 0) {
                 int shift = 4 * (~half & 1);
                 character = HEX[(in[half >> 1] >> shift) & 0xF];
@@ -183,6 +215,6 @@ final class DeltaFrame {
             }
             content[at] = character;
         }
-        next = (half + 1) >> 1;
+        return (half + 1) >> 1;
     }
 }

@@ -24,6 +24,12 @@ final class EntryChecksums {
         return entry.bytes().getInt(FIELD) != 0;
     }
 
+    /// {@return whether an entry matches its own checksum}
+    static boolean isIntact(PackedRecord entry) {
+        ByteBuffer bytes = entry.bytes();
+        return bytes.getInt(FIELD) == checksum(bytes, COVERED_FROM, bytes.limit());
+    }
+
     /// {@return the content of a block with one checksum for all entries}
     static ByteBuffer combine(List<PackedRecord> entries) {
         ByteBuffer joined = PackedRecord.join(entries);
@@ -46,8 +52,10 @@ final class EntryChecksums {
             return entries;
         }
         for (PackedRecord entry : entries) {
-            ByteBuffer bytes = entry.bytes();
-            bytes.putInt(FIELD, checksum(bytes, COVERED_FROM, bytes.limit()));
+            if (!hasOwn(entry)) {
+                ByteBuffer bytes = entry.bytes();
+                bytes.putInt(FIELD, checksum(bytes, COVERED_FROM, bytes.limit()));
+            }
         }
         int checksum = checksum(content, 0, content.position());
         return checksum == content.getInt() ? entries : null;
@@ -55,7 +63,11 @@ final class EntryChecksums {
 
     private static int checksum(ByteBuffer bytes, int from, int end) {
         CRC32C crc = new CRC32C();
-        crc.update(bytes.array(), bytes.arrayOffset() + from, end - from);
+        if (bytes.hasArray()) {
+            crc.update(bytes.array(), bytes.arrayOffset() + from, end - from);
+        } else {
+            crc.update(bytes.slice(from, end - from));
+        }
         return (int) crc.getValue();
     }
 }
