@@ -3,6 +3,7 @@ package io.ridgeline.storage.file;
 import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.StorageException;
+import io.ridgeline.spi.storage.support.Placeholders;
 import io.ridgeline.storage.file.packed.BlockAddress;
 import io.ridgeline.storage.file.segment.Location;
 import java.util.ArrayList;
@@ -95,10 +96,13 @@ final class ErasureTargets {
         return index > done.lastLocksIndex() ? check(reader, index) : null;
     }
 
-    /// Tags are the only content with postings. A purge, or an interrupted job, removes them from
-    /// the entry alone.
+    /// Tags are the only content with postings. A purge, an interrupted job or a placeholder
+    /// removes them from the entry alone.
     private static boolean mayHaveTagPostings(Entry stored) {
-        boolean found = stored.isPurged() || stored.isErased();
+        boolean found =
+                stored.isPurged()
+                        || stored.isErased()
+                        || Placeholders.isPlaceholder(stored.transaction());
         for (Events event = stored.transaction().events(); !found && event.next(); ) {
             found = event.tagCount() > 0;
         }

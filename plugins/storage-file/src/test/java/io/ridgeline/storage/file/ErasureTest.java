@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -59,6 +60,10 @@ class ErasureTest {
         ErasedEntries erased = ErasedEntries.NONE;
         long epoch = 1;
         boolean packs;
+
+        /// The partitions that give up their damaged entries at the next start.
+        Set<PartitionId> givingUp = Set.of();
+
         LogBucket bucket = open();
 
         private LogBucket open() {
@@ -67,8 +72,9 @@ class ErasureTest {
                             disk,
                             new StorageOptions(64 << 10, 0, 3, 100, Duration.ZERO),
                             new NodeId("a"),
-                            () -> new UUID(random.nextLong(), random.nextLong()))
-                    .bucket(0);
+                            () -> new UUID(random.nextLong(), random.nextLong()),
+                            !givingUp.isEmpty())
+                    .bucket(0, givingUp);
         }
 
         /// Packs all full segments, now and from now on.
@@ -492,6 +498,24 @@ class ErasureTest {
         store.assertNoTrace();
         assertThat(store.problems()).isEmpty();
         store.assertEntries();
+    }
+
+    @Test
+    void thePostingsOfAnEntryThatIsGivenUpGoToo() throws IOException {
+        Entry secret = store.appendSecret();
+        store.fill(200);
+        store.damage(secret, 60);
+        store.erase();
+        store.finish();
+        assertThat(store.isDone()).isFalse();
+
+        store.givingUp = Set.of(P);
+        store.restart();
+        assertThat(store.secretPostings()).isPositive();
+        store.finish();
+
+        assertThat(store.isDone()).isTrue();
+        store.assertNoTrace();
     }
 
     @ParameterizedTest
