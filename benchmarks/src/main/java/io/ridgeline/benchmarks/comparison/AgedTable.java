@@ -75,7 +75,7 @@ final class AgedTable {
             AlternatingReads reads = AlternatingReads.measure(unpacked, client, store.streams());
             addReads(unpackedBytes, packedBytes, reads);
             row("%s", WorkImpact.HEAD);
-            row("%s", packing.row("packing all segments"));
+            row("%s", packing.row("packing all segments, with commands at the beginning"));
             measureErasures(node, client, commands);
         }
         Processes.delete(copy);

@@ -53,7 +53,7 @@ final class BackgroundWorkTable {
             PacedCommands commands = new PacedCommands(client);
             commands.measureUsual();
             fillUntil(MERGED_RUNS, store, client);
-            String size = "%.1f million events".formatted(filledStreams * STREAM_EVENTS / 1e6);
+            String size = "over %.1f million events".formatted(filledStreams * STREAM_EVENTS / 1e6);
             row("merging the index of " + size, commands.during(() -> awaitMerge(store)));
             commands.measureUsual();
             row("a backup of these", commands.during(() -> backUp(node, home)));

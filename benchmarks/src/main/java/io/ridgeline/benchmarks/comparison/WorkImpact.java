@@ -18,7 +18,7 @@ record WorkImpact(double seconds, double commandsPerSecond, double usualMillis, 
     }
 
     String row(String work) {
-        return "| %s | %.0f s | %,.0f | %.1f ms | %.1f ms | %.1f |"
+        return "| %s | %.1f s | %,.0f | %.1f ms | %.1f ms | %.1f |"
                 .formatted(
                         work,
                         seconds,
