@@ -3,12 +3,14 @@ package io.ridgeline.transport.libp2p.lane;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ridgeline.spi.NodeId;
+import io.ridgeline.spi.transport.Lane;
 import io.ridgeline.transport.libp2p.host.P2pConnection;
 import io.ridgeline.transport.libp2p.host.P2pHost;
 import io.ridgeline.transport.libp2p.host.StreamPromise;
 import io.ridgeline.transport.libp2p.identity.IdentityKey;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
@@ -69,8 +71,9 @@ class ClusterPeerTest {
         peer.onClosed(connection, "closed");
     }
 
+    /// Runs the newest task first, since an executor need not keep their order.
     private void run() {
-        for (Runnable next = tasks.poll(); next != null; next = tasks.poll()) {
+        for (Runnable next = tasks.pollLast(); next != null; next = tasks.pollLast()) {
             next.run();
         }
     }
@@ -114,6 +117,21 @@ class ClusterPeerTest {
         run();
 
         assertThat(handler.events).containsExactly("+p", "-p");
+    }
+
+    @Test
+    void theDisconnectFollowsAllMessagesAndPrecedesTheNextConnection() {
+        open(older);
+        run();
+        peer.link(older)
+                .orElseThrow()
+                .dispatcher()
+                .add(Lane.CONTROL, ByteBuffer.allocate(0), () -> handler.events.add("message"));
+        close(older);
+        open(newer);
+        run();
+
+        assertThat(handler.events).containsExactly("+p", "message", "-p", "+p");
     }
 
     @Test

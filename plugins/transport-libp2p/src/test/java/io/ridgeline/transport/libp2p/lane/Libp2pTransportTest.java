@@ -189,9 +189,12 @@ class Libp2pTransportTest {
 
             topologyA.change(cluster.view(A, B, C));
             await().until(() -> atA.events.contains("+c"));
-            c.send(A, Lane.CONTROL, message(3, 4));
-            c.flush();
-            await().until(() -> !atA.messages.isEmpty());
+            // Both sides dial, so a message may be lost with a connection that is replaced.
+            await().until(() -> {
+                c.send(A, Lane.CONTROL, message(3, 4));
+                c.flush();
+                return !atA.messages.isEmpty();
+            });
             assertThat(atA.messages.getFirst().from()).isEqualTo(C);
 
             topologyA.change(cluster.view(A, B));
