@@ -22,7 +22,7 @@ final class ClusterPeer {
     private final NodeId node;
     private final PeerId peerId;
     private final P2pHost host;
-    private final PeerHandler handler;
+    private final PeerNotifier notifier;
     private final Executor executor;
     private final long queueBytesMax;
 
@@ -46,7 +46,7 @@ final class ClusterPeer {
         this.node = node;
         this.peerId = peerId;
         this.host = host;
-        this.handler = new PeerHandler(node, handler);
+        this.notifier = new PeerNotifier(node, handler);
         this.executor = executor;
         this.queueBytesMax = queueBytesMax;
     }
@@ -70,7 +70,7 @@ final class ClusterPeer {
 
     synchronized void onOpened(P2pConnection connection) {
         connectionsOpened++;
-        MessageDispatcher dispatcher = new MessageDispatcher(handler, executor);
+        MessageDispatcher dispatcher = new MessageDispatcher(notifier, executor);
         links.put(connection, new PeerLink(host, connection, dispatcher, queueBytesMax));
         chooseLink();
     }
@@ -91,7 +91,7 @@ final class ClusterPeer {
         link.end(reason);
         chooseLink();
         if (activeLink == null) {
-            previous = previous.thenRunAsync(handler::onDisconnected, executor);
+            previous = previous.thenRunAsync(notifier::onDisconnected, executor);
         }
     }
 

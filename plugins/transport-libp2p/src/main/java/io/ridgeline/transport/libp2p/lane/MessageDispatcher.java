@@ -24,7 +24,7 @@ final class MessageDispatcher {
         boolean running;
     }
 
-    private final PeerHandler handler;
+    private final PeerNotifier notifier;
     private final Executor executor;
     private final Map<Lane, LaneQueue> lanes = new EnumMap<>(Lane.class);
     private final CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
@@ -33,8 +33,8 @@ final class MessageDispatcher {
     private boolean ended;
 
     /// @param executor runs the calls of the handler
-    MessageDispatcher(PeerHandler handler, Executor executor) {
-        this.handler = handler;
+    MessageDispatcher(PeerNotifier notifier, Executor executor) {
+        this.notifier = notifier;
         this.executor = executor;
         for (Lane lane : Lane.values()) {
             lanes.put(lane, new LaneQueue());
@@ -70,7 +70,7 @@ final class MessageDispatcher {
             done.complete(null);
             return;
         }
-        handler.onConnected();
+        notifier.onConnected();
         synchronized (this) {
             open = true;
         }
@@ -123,7 +123,7 @@ final class MessageDispatcher {
                     break;
                 }
             }
-            handler.onMessage(lane, next.message());
+            notifier.onMessage(lane, next.message());
             next.handled().run();
         }
         finishIfIdle();
@@ -162,7 +162,6 @@ final class MessageDispatcher {
                             .anyMatch(each -> each.running || !each.messages.isEmpty())) {
                 return;
             }
-            open = false;
         }
         done.complete(null);
     }

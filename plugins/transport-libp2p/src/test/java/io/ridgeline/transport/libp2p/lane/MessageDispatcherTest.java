@@ -43,7 +43,7 @@ class MessageDispatcherTest {
             };
 
     private MessageDispatcher dispatcher() {
-        return new MessageDispatcher(new PeerHandler(PEER, handler), tasks::add);
+        return new MessageDispatcher(new PeerNotifier(PEER, handler), tasks::add);
     }
 
     private void run() {

@@ -6,14 +6,14 @@ import io.ridgeline.spi.transport.MessageHandler;
 import java.nio.ByteBuffer;
 
 /// Calls the message handler for one peer, across all of its connections.
-final class PeerHandler {
-    private static final System.Logger LOG = System.getLogger(PeerHandler.class.getName());
+final class PeerNotifier {
+    private static final System.Logger LOG = System.getLogger(PeerNotifier.class.getName());
 
     private final NodeId peer;
     private final MessageHandler handler;
     private volatile boolean connected;
 
-    PeerHandler(NodeId peer, MessageHandler handler) {
+    PeerNotifier(NodeId peer, MessageHandler handler) {
         this.peer = peer;
         this.handler = handler;
     }
