@@ -70,11 +70,11 @@ final class AgedTable {
             settledBytes(node);
             long unpackedBytes = bytesPerEvent();
             PacedCommands commands = new PacedCommands(client);
-            WorkImpact packing = measurePacking(node, commands);
+            LatencyImpact packing = measurePacking(node, commands);
             packedBytes = bytesPerEvent();
             AlternatingReads reads = AlternatingReads.measure(unpacked, client, store.streams());
             addReads(unpackedBytes, packedBytes, reads);
-            row("%s", WorkImpact.HEAD);
+            row("%s", LatencyImpact.HEAD);
             row("%s", packing.row("packing all segments, with commands at the beginning"));
             measureErasures(node, client, commands);
         }
@@ -97,13 +97,13 @@ final class AgedTable {
     }
 
     /// The commands run only at the beginning, since their events add to the size of the store.
-    private WorkImpact measurePacking(RidgelineCluster node, PacedCommands commands)
+    private LatencyImpact measurePacking(RidgelineCluster node, PacedCommands commands)
             throws IOException {
         settledBytes(node);
         commands.measureUsual();
         store.setWrittenAt(Instant.EPOCH);
         long began = System.nanoTime();
-        WorkImpact impact = commands.sample();
+        LatencyImpact impact = commands.sample();
         store.awaitPacking();
         return impact.withSeconds((System.nanoTime() - began) / 1e9);
     }
@@ -127,9 +127,9 @@ final class AgedTable {
         commands.calibrate();
         settledBytes(node);
         commands.measureUsual();
-        WorkImpact first = commands.during(() -> erase(client, FIRST_ERASED));
+        LatencyImpact first = commands.during(() -> erase(client, FIRST_ERASED));
         row("%s", first.row("the first erasure of a stream"));
-        WorkImpact later =
+        LatencyImpact later =
                 commands.during(() -> {
                     for (int count = 1; count <= LATER_ERASURES; count++) {
                         erase(client, FIRST_ERASED + count);

@@ -28,7 +28,7 @@ final class BackgroundWorkTable {
 
     private final Path root;
     private final Path folder;
-    private final StringBuilder table = new StringBuilder(WorkImpact.HEAD).append('\n');
+    private final StringBuilder table = new StringBuilder(LatencyImpact.HEAD).append('\n');
     private int filledStreams;
 
     /// @param folder an empty directory
@@ -113,7 +113,7 @@ final class BackgroundWorkTable {
         }
     }
 
-    private void row(String work, WorkImpact impact) {
+    private void row(String work, LatencyImpact impact) {
         // Standard output has nothing but the table.
         System.err.println(impact.row(work));
         table.append(impact.row(work)).append('\n');

@@ -53,7 +53,9 @@ final class PacedCommands {
     private void makeRareCalls() throws IOException {
         long end = System.nanoTime() + WARM_UP.toNanos();
         while (System.nanoTime() - end < 0) {
-            var _ = client.erasures().preview(Erase.stream(AgedStore.stream(0)));
+            AgedStore.require(
+                    AgedStore.STREAM_EVENTS,
+                    client.erasures().preview(Erase.stream(AgedStore.stream(0))).events());
             var _ = client.erasures().receipt();
             Processes.pause(POLL_INTERVAL);
         }
@@ -65,16 +67,16 @@ final class PacedCommands {
     }
 
     /// Runs commands for some seconds, during work that a node does by itself.
-    WorkImpact sample() {
+    LatencyImpact sample() {
         return during(() -> Processes.pause(SAMPLE));
     }
 
     /// Runs commands while another thread does some work.
-    WorkImpact during(Work work) {
+    LatencyImpact during(Work work) {
         long began = System.nanoTime();
         double millis = runDuring(intervalNanos, work).getValueAtPercentile(99) / 1e6;
         double seconds = (System.nanoTime() - began) / 1e9;
-        return new WorkImpact(seconds, 1e9 / intervalNanos, usualMillis, millis);
+        return new LatencyImpact(seconds, 1e9 / intervalNanos, usualMillis, millis);
     }
 
     private Histogram runDuring(long interval, Work work) {

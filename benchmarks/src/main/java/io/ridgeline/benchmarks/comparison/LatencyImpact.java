@@ -5,7 +5,7 @@ package io.ridgeline.benchmarks.comparison;
 /// @param seconds the time that the work has taken
 /// @param usualMillis the p99 without the work
 /// @param millis the p99 during it
-record WorkImpact(double seconds, double commandsPerSecond, double usualMillis, double millis) {
+record LatencyImpact(double seconds, double commandsPerSecond, double usualMillis, double millis) {
     /// The head of a table of [rows][#row] in Markdown.
     static final String HEAD =
             """
@@ -13,8 +13,8 @@ record WorkImpact(double seconds, double commandsPerSecond, double usualMillis, 
             | --- | --- | --- | --- | --- | --- |\
             """;
 
-    WorkImpact withSeconds(double other) {
-        return new WorkImpact(other, commandsPerSecond, usualMillis, millis);
+    LatencyImpact withSeconds(double other) {
+        return new LatencyImpact(other, commandsPerSecond, usualMillis, millis);
     }
 
     String row(String work) {
