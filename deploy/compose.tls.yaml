@@ -22,7 +22,9 @@ services:
       - |
         if [ -e /secrets/tls.pem ]; then exit; fi
         ridgeline cluster init --nodes all=localhost /tmp/new > /dev/null
-        install -o 10001 -g 10001 -m 600 /tmp/new/ca.pem /tmp/new/all/conf/tls.pem /secrets
+        chown -R 10001:10001 /tmp/new
+        chmod 600 /tmp/new/ca.pem /tmp/new/all/conf/tls.pem
+        cp -p /tmp/new/ca.pem /tmp/new/all/conf/tls.pem /secrets
         rm -r /tmp/new
 
   n1: *node
