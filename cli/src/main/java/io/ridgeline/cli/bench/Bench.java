@@ -265,7 +265,7 @@ public final class Bench {
     /// @param events the number of events per stream
     /// @return the results of the first reads and of the repeated ones
     public List<BenchResult> readStreams(int events) {
-        String prefix = "bench-%dx%dx%d-".formatted(streams.length, events, data.length);
+        String prefix = "bench-%sx%sx%s-".formatted(streams.length, events, data.length);
         List<String> names = IntStream.range(0, streams.length).mapToObj(i -> prefix + i).toList();
         // Warms up the programs, but not the data. Written last: if it exists, so do the others.
         List<String> warmUp = List.of(prefix + "warm-up");

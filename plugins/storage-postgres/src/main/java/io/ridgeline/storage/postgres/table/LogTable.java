@@ -122,7 +122,7 @@ public final class LogTable {
                 ROW
                         + "WHERE partition = ? AND index BETWEEN ? AND ?"
                         + (withEvents
-                                ? " AND kind IN (%d, %d)"
+                                ? " AND kind IN (%s, %s)"
                                         .formatted(
                                                 EntryKind.TRANSACTION.code(), EntryKind.TRIM.code())
                                 : "")
@@ -241,8 +241,8 @@ public final class LogTable {
                         SELECT index, epoch, kind, checksum, encoded, next_sequence FROM (
                           SELECT e.*, sum(length(encoded)) OVER (ORDER BY index) - length(encoded) AS before
                           FROM (SELECT * FROM entry
-                                WHERE partition = ? AND kind = %d AND index BETWEEN ? AND ?
-                                  AND (checksum <> 0 OR length(encoded) > %d)
+                                WHERE partition = ? AND kind = %s AND index BETWEEN ? AND ?
+                                  AND (checksum <> 0 OR length(encoded) > %s)
                                 ORDER BY index LIMIT ?) AS e
                         ) AS sized WHERE before < ? ORDER BY index
                         """
