@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// @param syncedEnd all batches that begin before this location were synced
 /// @param reason the error message, for the operator
 record DiskFailure(long syncedEnd, String reason) {
-    private static final String NAME = "stopped";
+    static final String NAME = "stopped";
 
     /// {@return the failure that stopped the last process; null if there was none}
     static @Nullable DiskFailure read(Disk disk, String folder) throws IOException {

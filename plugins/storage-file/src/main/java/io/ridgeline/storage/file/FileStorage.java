@@ -34,7 +34,7 @@ public final class FileStorage implements EventStorage {
     /// Rises with each change that older versions cannot read.
     ///
     /// A new index file does not raise it. If a run lacks a file, the next start rebuilds the index
-    /// from the log; older versions delete files that they do not know.
+    /// from the log; older versions ignore or delete files that they do not know.
     static final int FORMAT_VERSION = 2;
 
     /// The version from the first compacted segment on. Until then, older releases can read the

@@ -7,7 +7,6 @@ import io.ridgeline.spi.storage.LogPosition;
 import io.ridgeline.spi.storage.StorageException;
 import io.ridgeline.storage.file.disk.Disk;
 import io.ridgeline.storage.file.index.DamagedIndexException;
-import io.ridgeline.storage.file.index.SortedRun;
 import io.ridgeline.storage.file.index.SpareTables;
 import io.ridgeline.storage.file.manifest.BucketFolder;
 import io.ridgeline.storage.file.manifest.EntryLocation;
@@ -21,7 +20,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -78,6 +76,7 @@ final class Recovery implements LogScan.Visitor {
             Set<PartitionId> unreplicated,
             boolean isRepair)
             throws IOException {
+        LocalizedNames.rename(disk, path);
         BucketFolder folder =
                 BucketFolder.open(disk, path, () -> storageIds.get().getLeastSignificantBits());
         Watermarks.Saved watermarks = Watermarks.read(disk, path);
@@ -96,15 +95,22 @@ final class Recovery implements LogScan.Visitor {
     }
 
     private void run() throws IOException {
+        // A rebuild of the index takes the runs out of the manifest, also the missing ones.
+        boolean isComplete = UnusedFiles.areListedFilesPresent(folder);
         openIndex();
-        deleteUnusedFiles();
         for (EntryLocation entry : folder.manifest().unflushed()) {
             unflushed.computeIfAbsent(entry.logId(), _ -> new ArrayList<>()).add(entry);
         }
         List<LogScan.Source> sources = new ArrayList<>();
         try {
             openSegments(sources);
+            if (isComplete) {
+                UnusedFiles.delete(folder);
+            } else {
+                UnusedFiles.keep(folder);
+            }
             if (truncations != null) {
+                disk.delete(folder.path(Maintenance.REBUILD_INDEX));
                 new LogScan(sources, provenEnd(), truncations).run();
             }
             finish(new LogScan(sources, provenEnd(), this).run());
@@ -118,11 +124,9 @@ final class Recovery implements LogScan.Visitor {
     }
 
     private void openIndex() throws IOException {
-        String rebuild = folder.path(Maintenance.REBUILD_INDEX);
-        if (disk.exists(rebuild) || !openRuns()) {
+        if (disk.exists(folder.path(Maintenance.REBUILD_INDEX)) || !openRuns()) {
             folder.update(Manifest::withoutRuns);
             truncations = new Truncations();
-            disk.delete(rebuild);
         }
     }
 
@@ -133,24 +137,6 @@ final class Recovery implements LogScan.Visitor {
         } catch (IOException | DamagedIndexException e) {
             // The log has everything that is needed to rebuild the index.
             return false;
-        }
-    }
-
-    private void deleteUnusedFiles() throws IOException {
-        Set<String> used = new HashSet<>();
-        for (Manifest.Segment segment : folder.manifest().segments()) {
-            used.add(segment.path(folder.path()));
-        }
-        for (int number : folder.manifest().runs()) {
-            used.addAll(SortedRun.paths(folder.path(), number));
-        }
-        for (String name : disk.list(folder.path())) {
-            String path = folder.path(name);
-            boolean isInManifest =
-                    name.startsWith(Manifest.Segment.PREFIX) || name.startsWith(SortedRun.PREFIX);
-            if (name.endsWith(".new") || (isInManifest && !used.contains(path))) {
-                disk.delete(path);
-            }
         }
     }
 

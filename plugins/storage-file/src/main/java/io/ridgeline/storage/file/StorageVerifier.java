@@ -6,6 +6,7 @@ import io.ridgeline.spi.storage.VerificationReport;
 import io.ridgeline.storage.file.disk.ChecksummedFile;
 import io.ridgeline.storage.file.disk.Disk;
 import io.ridgeline.storage.file.disk.MirroredFile;
+import io.ridgeline.storage.file.disk.ScratchDisk;
 import io.ridgeline.storage.file.index.DamagedIndexException;
 import io.ridgeline.storage.file.index.SortedRun;
 import io.ridgeline.storage.file.index.SortedRunVerifier;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Verifies all files of a storage that is not in use, and changes none.
 final class StorageVerifier {
-    private final Disk disk;
+    private Disk disk;
 
     /// Observations that are normal, for example after a crash.
     private final List<String> notes = new ArrayList<>();
@@ -54,6 +55,7 @@ final class StorageVerifier {
 
     private VerificationReport run() throws IOException {
         FileStorage.checkFormat(disk, false);
+        resolveLocalizedNames();
         for (String name : disk.list(FileStorage.VALUES)) {
             if (!name.endsWith(".new") && !name.endsWith(MirroredFile.COPY)) {
                 verifyValue(name);
@@ -65,6 +67,19 @@ final class StorageVerifier {
             }
         }
         return new VerificationReport(buckets, partitions, entries, events, bytes, notes, problems);
+    }
+
+    /// Continues on a view of the disk with the names that a start would give its files, if they
+    /// differ.
+    private void resolveLocalizedNames() throws IOException {
+        Disk view = new ScratchDisk(disk);
+        for (String name : view.list("")) {
+            if (name.startsWith(FileStorage.BUCKET_PREFIX)
+                    && LocalizedNames.rename(view, name) > 0) {
+                notes.add(name + ": the next start renames the files whose digits are not 0 to 9");
+                disk = view;
+            }
+        }
     }
 
     private void verifyValue(String name) throws IOException {

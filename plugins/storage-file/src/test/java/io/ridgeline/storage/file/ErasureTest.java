@@ -17,6 +17,7 @@ import io.ridgeline.spi.storage.PartitionLog;
 import io.ridgeline.spi.storage.StorageException;
 import io.ridgeline.spi.tck.TestEntries;
 import io.ridgeline.storage.file.disk.ChecksummedFile;
+import io.ridgeline.storage.file.disk.DiskFile;
 import io.ridgeline.storage.file.disk.SimulatedDisk;
 import io.ridgeline.storage.file.disk.SimulatedDisk.Fault;
 import io.ridgeline.storage.file.index.StoredPostings;
@@ -716,6 +717,32 @@ class ErasureTest {
         assertThat(store.isDone()).isTrue();
         store.assertNoTrace();
         store.restart();
+        store.assertEntries();
+    }
+
+    @Test
+    void anErasureDeletesAnUnlistedSegmentThatTheStartHasKept() throws IOException {
+        Store store = new Store();
+        store.appendSecret();
+        store.fill(100);
+        store.finish();
+        String unlisted = "bucket-0/segment-00000099-0123456789abcdef";
+        try (DiskFile file = store.disk.open(unlisted, true)) {
+            file.write(StandardCharsets.UTF_8.encode(SECRET), 0);
+        }
+        store.disk.delete(
+                store.disk.paths().stream()
+                        .filter(path -> path.endsWith(".ids"))
+                        .findFirst()
+                        .orElseThrow());
+        store.restart();
+        assertThat(store.segments()).contains(unlisted);
+
+        store.erase();
+        store.finish();
+
+        assertThat(store.isDone()).isTrue();
+        store.assertNoTrace();
         store.assertEntries();
     }
 }

@@ -9,6 +9,9 @@ import org.jspecify.annotations.Nullable;
 /// Reads and writes small files as a whole. Their format is: u32 magic, u32 version, u32 length of
 /// the content, u32 CRC32C of everything else, content.
 public final class ChecksummedFile {
+    /// The end of the name of a file that is about to replace another one.
+    public static final String TEMPORARY = ".new";
+
     private static final int MAGIC = 0x52_4C_46_31;
     private static final int VERSION = 1;
     private static final int HEADER_BYTES = 16;
@@ -26,7 +29,7 @@ public final class ChecksummedFile {
     public static void replace(Disk disk, String folder, String name, ByteBuffer content)
             throws IOException {
         String path = folder.isEmpty() ? name : folder + "/" + name;
-        String temporary = path + ".new";
+        String temporary = path + TEMPORARY;
         boolean done = false;
         try {
             write(disk, temporary, content);

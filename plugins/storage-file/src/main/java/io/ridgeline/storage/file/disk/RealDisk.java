@@ -20,6 +20,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
@@ -188,7 +189,7 @@ public final class RealDisk implements Disk {
                 throw new LockedException("process " + pid.trim());
             }
             // Overwrites the same bytes each time, so that it works on a full disk.
-            String pid = "%-20d\n".formatted(ProcessHandle.current().pid());
+            String pid = String.format(Locale.ROOT, "%-20d\n", ProcessHandle.current().pid());
             channel.write(ByteBuffer.wrap(pid.getBytes(StandardCharsets.UTF_8)), 0);
             locked = true;
             return channel;

@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A copy-on-write view of another disk, for dry runs: changes stay in memory and are discarded.
@@ -20,8 +21,12 @@ public final class ScratchDisk implements Disk {
 
     private final Disk base;
 
-    /// The files that were opened for writing, created or renamed. Null marks a deleted file.
+    /// The files that were opened for writing or created. Null marks a deleted file.
     private final Map<String, @Nullable ChangedFile> changed = new HashMap<>();
+
+    /// The paths on the other disk of the files that were only renamed, by their new paths. Such a
+    /// file is not kept open, and a mapping of it is not a copy.
+    private final Map<String, String> renamed = new HashMap<>();
 
     private final TreeSet<String> folders = new TreeSet<>();
 
@@ -34,42 +39,47 @@ public final class ScratchDisk implements Disk {
     public DiskFile open(String path, boolean create) throws IOException {
         ChangedFile known = changed.get(path);
         if (known == null) {
-            boolean exists = !changed.containsKey(path) && base.exists(path);
+            boolean exists = !changed.containsKey(path) && base.exists(basePath(path));
             if (!exists && !create) {
                 throw new IOException("no file " + path);
             }
-            known = new ChangedFile(exists ? base.openForReading(path) : null);
+            known = new ChangedFile(exists ? base.openForReading(basePath(path)) : null);
             changed.put(path, known);
         }
         return known;
     }
 
+    private String basePath(String path) {
+        return renamed.getOrDefault(path, path);
+    }
+
     @Override
     public DiskFile openForReading(String path) throws IOException {
-        return changed.containsKey(path) ? open(path, false) : base.openForReading(path);
+        return changed.containsKey(path) ? open(path, false) : base.openForReading(basePath(path));
     }
 
     @Override
     public boolean exists(String path) {
         return changed.containsKey(path)
                 ? changed.get(path) != null
-                : folders.contains(path) || base.exists(path);
+                : folders.contains(path) || base.exists(basePath(path));
     }
 
     @Override
     public List<String> list(String folder) throws IOException {
         TreeSet<String> names = new TreeSet<>(base.list(folder));
         String prefix = folder.isEmpty() ? "" : folder + "/";
-        changed.forEach((path, file) -> {
+        for (String path :
+                Stream.concat(renamed.keySet().stream(), changed.keySet().stream()).toList()) {
             String name = path.startsWith(prefix) ? path.substring(prefix.length()) : "/";
             if (!name.contains("/")) {
-                if (file == null) {
-                    names.remove(name);
-                } else {
+                if (exists(path)) {
                     names.add(name);
+                } else {
+                    names.remove(name);
                 }
             }
-        });
+        }
         return new ArrayList<>(names);
     }
 
@@ -80,8 +90,15 @@ public final class ScratchDisk implements Disk {
 
     @Override
     public void rename(String from, String to) throws IOException {
-        open(from, false);
-        changed.put(to, changed.get(from));
+        if (!exists(from)) {
+            throw new IOException("no file " + from);
+        }
+        if (changed.containsKey(from)) {
+            changed.put(to, changed.get(from));
+        } else {
+            renamed.put(to, basePath(from));
+            changed.remove(to);
+        }
         changed.put(from, null);
     }
 

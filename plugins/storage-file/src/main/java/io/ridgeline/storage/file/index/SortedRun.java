@@ -6,9 +6,12 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /// An immutable index of confirmed entries: a file with their locations, one with the names of
 /// their new streams, and one for each [PostingKind].
@@ -18,6 +21,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 public final class SortedRun {
     /// The beginning of the names of all files of runs.
     public static final String PREFIX = "run-";
+
+    private static final Pattern FILE_NAME = Pattern.compile(PREFIX + "([0-9]{8,9})[.].*");
 
     private final int number;
     private final String folder;
@@ -56,7 +61,7 @@ public final class SortedRun {
     }
 
     private static String path(String folder, int number, String suffix) {
-        return "%s/%s%08d.%s".formatted(folder, PREFIX, number, suffix);
+        return String.format(Locale.ROOT, "%s/%s%08d.%s", folder, PREFIX, number, suffix);
     }
 
     /// {@return the paths of the files of a run}
@@ -68,6 +73,12 @@ public final class SortedRun {
             paths.add(path(folder, number, kind));
         }
         return paths;
+    }
+
+    /// {@return whether this release gives a file of some run this name}
+    public static boolean isFileName(String name) {
+        Matcher parts = FILE_NAME.matcher(name);
+        return parts.matches() && paths("", Integer.parseInt(parts.group(1))).contains("/" + name);
     }
 
     /// {@return whether exactly those files are missing that an earlier release does not write}

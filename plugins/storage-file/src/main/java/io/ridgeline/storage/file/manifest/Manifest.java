@@ -3,6 +3,10 @@ package io.ridgeline.storage.file.manifest;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /// The files of a bucket that are in use, and the entries that no sorted run contains although
 /// recovery does not read their segments any more.
@@ -48,9 +52,24 @@ public record Manifest(
         /// The beginning of each segment's file name.
         public static final String PREFIX = "segment-";
 
+        private static final Pattern FILE_NAME =
+                Pattern.compile(PREFIX + "([0-9]{8}|[1-9][0-9]{8,17})-([0-9a-f]{16})");
+
+        /// {@return the segment whose file has a name; empty if no segment can have it}
+        public static Optional<Segment> ofName(String name) {
+            Matcher parts = FILE_NAME.matcher(name);
+            if (!parts.matches()) {
+                return Optional.empty();
+            }
+            return Optional.of(
+                    new Segment(
+                            Long.parseLong(parts.group(1)),
+                            Long.parseUnsignedLong(parts.group(2), 16)));
+        }
+
         /// {@return the path of the file in the folder of a bucket}
         public String path(String folder) {
-            return "%s/%s%08d-%016x".formatted(folder, PREFIX, number, salt);
+            return String.format(Locale.ROOT, "%s/%s%08d-%016x", folder, PREFIX, number, salt);
         }
     }
 
