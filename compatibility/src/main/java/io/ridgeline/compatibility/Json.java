@@ -60,7 +60,9 @@ record Json(List<Value> values) {
 
     /// {@return each path, and each path with its type}
     ///
-    /// A `null` shows that a field exists, but says nothing about its type.
+    /// A `null` shows that a field exists, but says nothing about its type. The exception is a
+    /// `commit`, which is `null` in a build that does not know its own, such as in a linked
+    /// worktree. That build must have the same shapes as any other.
     SortedSet<String> shape() {
         SortedSet<String> facts = new TreeSet<>();
         for (Value value : values) {
@@ -75,6 +77,11 @@ record Json(List<Value> values) {
                 case VALUE_NUMBER_INT -> facts.add(value.path() + " is an integer");
                 case VALUE_NUMBER_FLOAT -> facts.add(value.path() + " is a decimal");
                 case VALUE_TRUE, VALUE_FALSE -> facts.add(value.path() + " is a boolean");
+                case VALUE_NULL -> {
+                    if (value.path().endsWith(".commit")) {
+                        facts.add(value.path() + " is a string");
+                    }
+                }
                 default -> {}
             }
         }

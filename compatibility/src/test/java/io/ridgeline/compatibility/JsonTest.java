@@ -28,6 +28,12 @@ class JsonTest {
     }
 
     @Test
+    void anUnknownCommitHasTheShapeOfAKnownOne() {
+        assertThat(Json.parse("{\"commit\":null}").shape())
+                .isEqualTo(Json.parse("{\"commit\":\"c31541f1\"}").shape());
+    }
+
+    @Test
     void logLinesAndIncompleteLinesAreSkipped() {
         assertThat(Json.parseLines("INFO started\n{\"a\":1}\n{\"a\":").texts(".a"))
                 .containsExactly("1");
