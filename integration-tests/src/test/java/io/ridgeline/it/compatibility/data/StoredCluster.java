@@ -57,6 +57,11 @@ final class StoredCluster implements AutoCloseable {
         }
     }
 
+    /// {@return whether the logs in an archive have at least version 7 without an upgrade}
+    static boolean hasLogVersion7(Path archive) {
+        return Stream.of("96c591a", "7dbcdf86", "7dbb59c2").noneMatch(archive::startsWith);
+    }
+
     Path folder() {
         return folder;
     }

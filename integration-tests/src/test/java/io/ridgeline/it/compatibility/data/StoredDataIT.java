@@ -48,12 +48,13 @@ class StoredDataIT {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
     private static final Path MOST_FEATURES = Path.of("7dbb59c2/one-node.tar.gz");
 
-    /// The adapters and [StoredDeletionsIT] test their own archives.
+    /// The adapters, [StoredDeletionsIT] and [StoredVersion7IT] test their own archives.
     static List<Path> otherArchives() throws IOException {
         return StoredCluster.archives(file ->
                 !file.equals(MOST_FEATURES)
                         && !file.endsWith("adapters.tar.gz")
-                        && !file.endsWith(StoredDeletionsIT.ARCHIVE));
+                        && !file.endsWith(StoredDeletionsIT.ARCHIVE)
+                        && !file.endsWith(StoredVersion7IT.ARCHIVE));
     }
 
     @Test
@@ -95,7 +96,7 @@ class StoredDataIT {
                 if (stored.has("export.jsonl")) {
                     checkImports(stored, archive.startsWith("96c591a"));
                 }
-                checkWrites(client);
+                checkWrites(client, StoredCluster.hasLogVersion7(archive));
                 checkNewGroup(client);
             }
         }
@@ -140,7 +141,7 @@ class StoredDataIT {
     }
 
     /// Finds each event by its stream, its id and its tags.
-    private static void checkIndexes(RidgelineClient client) {
+    static void checkIndexes(RidgelineClient client) {
         Map<List<String>, List<RecordedEvent>> streams = new LinkedHashMap<>();
         List<RecordedEvent> all = read(client, Source.all());
         for (RecordedEvent event : all) {
@@ -296,7 +297,9 @@ class StoredDataIT {
     }
 
     /// Appends before and after finishing the upgrade, and then compares the replicas.
-    private static void checkWrites(RidgelineClient client) {
+    ///
+    /// @param hasSnapshots whether the release can erase snapshots
+    private static void checkWrites(RidgelineClient client, boolean hasSnapshots) {
         RecordedEvent old = read(client, Source.stream("account-1")).getFirst();
         EventData again =
                 EventData.json(old.type(), old.dataText())
@@ -306,7 +309,9 @@ class StoredDataIT {
         assertThat(client.append("account-1").event(again).send().isDuplicate()).isTrue();
 
         appendToEachStream(client);
-        assertThat(storesSnapshots(client)).as("while older nodes could not erase them").isFalse();
+        assertThat(storesSnapshots(client))
+                .as("before the upgrade is finished")
+                .isEqualTo(hasSnapshots);
         assertThat(client.operations().finishUpgrade()).isEmpty();
         await().atMost(PATIENCE).until(() -> client.operations().upgradeStatus().isFinished());
         assertThat(storesSnapshots(client)).isTrue();

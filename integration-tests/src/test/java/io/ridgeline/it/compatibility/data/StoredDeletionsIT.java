@@ -50,7 +50,7 @@ class StoredDeletionsIT {
                 await().atMost(PATIENCE).until(() -> client.erasures().receipt().isFinished());
                 checkUsers(stored);
                 checkEncryptedBackups(stored);
-                removeANewLimit(client);
+                removeANewLimit(client, StoredCluster.hasLogVersion7(archive));
 
                 checkLimits(client);
                 assertThat(client.operations().finishUpgrade()).isEmpty();
@@ -96,10 +96,15 @@ class StoredDeletionsIT {
         }
     }
 
-    /// Before the upgrade is finished, a limit has a rule, and must end with that.
-    private static void removeANewLimit(RidgelineClient client) {
+    /// Before log version 7, a limit has a rule, and must end with that. From then on, it is in the
+    /// metadata alone.
+    private static void removeANewLimit(RidgelineClient client, boolean hasLogVersion7) {
         client.retention().setMetadata("released", "", "{\"$maxCount\":1}", Expect.noStream());
-        client.retention().remove(RetentionRule.ofStream("released"));
+        if (hasLogVersion7) {
+            client.retention().setMetadata("released", "", "{}", Expect.version(0));
+        } else {
+            client.retention().remove(RetentionRule.ofStream("released"));
+        }
         client.append("released").event("Noted", "{}").send();
     }
 
