@@ -16,14 +16,18 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Reads `connect PORT` from standard input whenever the node has started, and `finish` to end.
 /// Writes `acked N` as acknowledgements arrive, and `lost` once all writers have lost their
-/// connection. Half of the writers make one call per transaction, the others pipeline many
-/// transactions in one call.
+/// connection. After `withhold`, one writer discards an acknowledgement and waits for the next
+/// connection, as if the node had died before answering; this is confirmed with `withheld`.
+///
+/// Half of the writers make one call per transaction, the others pipeline many transactions in one
+/// call.
 public final class LoadMain {
     private final int writers;
     private @Nullable ManagedChannel channel;
     private int connections;
     private int writersDisconnected;
     private boolean isFinishing;
+    private boolean isWithholding;
     private long acknowledged;
 
     private LoadMain(int writers) {
@@ -66,8 +70,11 @@ public final class LoadMain {
             if (line.equals("finish")) {
                 finish();
                 return;
+            } else if (line.equals("withhold")) {
+                withhold();
+            } else {
+                connect(Integer.parseInt(line.substring("connect ".length())));
             }
-            connect(Integer.parseInt(line.substring("connect ".length())));
         }
         // The test process has ended.
         Runtime.getRuntime().halt(4);
@@ -89,6 +96,20 @@ public final class LoadMain {
         if (channel != null) {
             channel.shutdownNow();
         }
+    }
+
+    private synchronized void withhold() {
+        isWithholding = true;
+    }
+
+    /// {@return whether the calling writer must discard the acknowledgement that it has received}
+    synchronized boolean takeWithholding() {
+        if (!isWithholding) {
+            return false;
+        }
+        isWithholding = false;
+        System.out.println("withheld");
+        return true;
     }
 
     private synchronized void finish() {

@@ -18,6 +18,7 @@ public final class LoadProcess implements AutoCloseable {
     private final Writer commands;
     private final AtomicLong acknowledged = new AtomicLong();
     private final AtomicInteger connectionsLost = new AtomicInteger();
+    private final AtomicInteger withheld = new AtomicInteger();
 
     private LoadProcess(Process process) {
         this.process = process;
@@ -55,6 +56,14 @@ public final class LoadProcess implements AutoCloseable {
     /// Waits until a number of transactions is acknowledged.
     public void awaitAcknowledged(long transactions) {
         await("acknowledgements").until(() -> alive() && acknowledged.get() >= transactions);
+    }
+
+    /// Waits until a writer has discarded the acknowledgement of a new transaction. It repeats that
+    /// transaction on the next connection.
+    public void withholdAcknowledgement() {
+        int before = withheld.get();
+        command("withhold");
+        await("a withheld acknowledgement").until(() -> alive() && withheld.get() > before);
     }
 
     /// Waits until all writers have lost this number of connections. They are idle afterwards.
@@ -100,6 +109,8 @@ public final class LoadProcess implements AutoCloseable {
             for (String line; (line = lines.readLine()) != null; ) {
                 if (line.equals("lost")) {
                     connectionsLost.incrementAndGet();
+                } else if (line.equals("withheld")) {
+                    withheld.incrementAndGet();
                 } else if (line.startsWith("acked ")) {
                     acknowledged.set(Long.parseLong(line.substring("acked ".length())));
                 }

@@ -40,6 +40,10 @@ final class UnaryWriter implements Runnable {
                                 EventStoreGrpc.newBlockingStub(connection.channel())
                                         .withDeadlineAfter(20, SECONDS)
                                         .append(request);
+                        if (!answer.getDuplicate() && load.takeWithholding()) {
+                            connection = reconnect(connection);
+                            continue;
+                        }
                         journal.acknowledged(request, answer);
                         load.acknowledged();
                         open = false;
@@ -59,8 +63,12 @@ final class UnaryWriter implements Runnable {
             return connection;
         }
         requireLostConnection(e);
+        return reconnect(connection);
+    }
+
+    private LoadMain.Connection reconnect(LoadMain.Connection lost) throws InterruptedException {
         load.onConnectionLost();
-        return load.awaitConnectionAfter(connection.number());
+        return load.awaitConnectionAfter(lost.number());
     }
 
     /// Requires that a call has failed because of a lost connection. All requests are valid, so no

@@ -39,6 +39,7 @@ class KillIT {
                 try (Node node = launcher.start()) {
                     before = checkEvents(node, before);
                     load.connect(node.port());
+                    load.withholdAcknowledgement();
                     load.awaitAcknowledged(load.acknowledged() + 20 + random.nextInt(400));
                     node.kill();
                 }
@@ -62,10 +63,10 @@ class KillIT {
             System.out.printf(
                     "KillIT: %d kills, %d events, %d of them acknowledged only after a repeat%n",
                     rounds, checker.acknowledged(), checker.duplicates());
-            // Otherwise no write was ever interrupted between its effect and its acknowledgement.
+            // Each kill fell between the effect of a write and its withheld acknowledgement.
             assertThat(checker.duplicates())
                     .as("repeated appends whose original had succeeded")
-                    .isPositive();
+                    .isGreaterThanOrEqualTo(rounds);
         }
     }
 
