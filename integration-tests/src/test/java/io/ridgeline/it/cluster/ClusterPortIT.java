@@ -308,13 +308,16 @@ class ClusterPortIT {
                     disconnectMisbehavingMember(number);
                 }
                 // A stranger that listens at n3's address is refused, too.
-                assertThat(
-                                cluster.node(1)
-                                        .metric(
-                                                "ridgeline_transport_peer_dial_failures_total",
-                                                "peer=\"n3\"",
-                                                "cause=\"WRONG_PEER\""))
-                        .isPositive();
+                Awaitility.await("a refused connection to the stranger")
+                        .atMost(PATIENCE)
+                        .until(
+                                () ->
+                                        cluster.node(1)
+                                                .metric(
+                                                        "ridgeline_transport_peer_dial_failures_total",
+                                                        "peer=\"n3\"",
+                                                        "cause=\"WRONG_PEER\""),
+                                failures -> failures > 0);
             } catch (IOException e) {
                 throw new AssertionError(e);
             } finally {

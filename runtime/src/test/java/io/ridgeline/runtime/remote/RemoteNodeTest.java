@@ -157,7 +157,7 @@ class RemoteNodeTest {
     class AfterItsDelay {
         private static final Duration DELAY = Duration.ofMillis(50);
 
-        private RemoteNodes targets = targets(DELAY);
+        private final RemoteNodes targets = targets(DELAY);
 
         private void awaitHalfOpen() {
             Awaitility.await("half open")
@@ -179,20 +179,28 @@ class RemoteNodeTest {
             append(targets, CONFLICT);
         }
 
-        /// Begins again if this thread is paused for the delay, which ends the second opening.
+        /// The library's clock cannot be stopped. So the test checks that the next request is not
+        /// admitted too early, which no pause of this thread can make untrue.
         @Test
         void aTestRequestWithoutAnswerOpensTheCircuitAgain() {
-            Awaitility.await()
-                    .untilAsserted(() -> {
-                        targets = targets(DELAY);
-                        appends(targets, TIMED_OUT, TIMED_OUT, TIMED_OUT, TIMED_OUT);
-                        awaitHalfOpen();
-
-                        append(targets, TIMED_OUT);
-                        assertThat(begin(targets.prepareForward(P, B, PATIENT))).isNotNull();
-                    });
+            appends(targets, TIMED_OUT, TIMED_OUT, TIMED_OUT, TIMED_OUT);
             awaitHalfOpen();
-            append(targets, CONFLICT);
+            long beforeOpening = System.nanoTime();
+
+            append(targets, TIMED_OUT);
+
+            ForwardedAppend probe =
+                    Awaitility.await("the next test request")
+                            .pollInSameThread()
+                            .pollDelay(Duration.ZERO)
+                            .pollInterval(Duration.ofMillis(2))
+                            .until(
+                                    () -> targets.prepareForward(P, B, PATIENT),
+                                    forward -> begin(forward) == null);
+            assertThat(Duration.ofNanos(System.nanoTime() - beforeOpening))
+                    .isGreaterThanOrEqualTo(DELAY);
+            awaitHalfOpen();
+            probe.onResult(CONFLICT);
             append(targets, CONFLICT);
         }
     }

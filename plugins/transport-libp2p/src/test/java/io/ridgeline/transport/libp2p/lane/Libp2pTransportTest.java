@@ -88,24 +88,32 @@ class Libp2pTransportTest {
 
     @Nested
     class Lanes {
-        /// Tries again if a pause lets the large message arrive first. With a shared queue, it
-        /// always would.
+        /// With a shared queue, the large message would arrive first.
         @Test
         void lanesDoNotWaitForEachOther() {
-            // A handler that may not block is called in the order of arrival.
-            RecordingHandler atB = new RecordingHandler(false, Integer.MAX_VALUE);
+            // A handler that may not block is called on the event loop, in the order of arrival.
+            RecordingHandler atB = new RecordingHandler(false, 0);
             startBoth(new RecordingHandler(), atB);
 
-            await().untilAsserted(() -> {
-                atB.messages.clear();
+            try {
+                // While b reads nothing, the large message cannot get through, however long this
+                // thread takes to send the small one.
+                assertThat(a.send(B, Lane.BULK, message(0, 4))).isTrue();
+                a.flush();
+                await().until(atB.bulkAllowed::hasQueuedThreads);
+
                 assertThat(a.send(B, Lane.BULK, message(1, a.messageBytesMax()))).isTrue();
                 a.flush();
                 assertThat(a.send(B, Lane.CONTROL, message(2, 4))).isTrue();
                 a.flush();
+            } finally {
+                atB.bulkAllowed.release(2);
+            }
 
-                await().until(() -> atB.messages.size() == 2);
-                assertThat(atB.messages.getFirst().number()).isEqualTo(2);
-            });
+            await().until(() -> atB.messages.size() == 3);
+            assertThat(atB.messages)
+                    .extracting(RecordingHandler.Received::number)
+                    .containsExactly(0, 2, 1);
             assertThat(atB.messages.getLast().bytes()).isEqualTo(a.messageBytesMax());
         }
 
