@@ -1,19 +1,34 @@
 package io.ridgeline.spi.tck;
 
-import java.io.Closeable;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.IntStream;
 
 /// Finds free ports for test servers. A process gets each port only once.
 ///
-/// All ports are below 32,768. Linux uses higher ones for outgoing connections, which could take
-/// the port before the server listens, or while it restarts.
+/// On Linux, a TCP port is reserved until this JVM ends: a socket stays bound to it without
+/// listening. The system then gives it to no outgoing connection and to no other test, also while
+/// its server restarts. The server must set `SO_REUSEADDR`, as those of Java do by default.
+///
+/// The system chooses single reserved ports. All others are from 15,000 to 32,599, below the ports
+/// that Linux chooses.
 public final class FreePorts {
+    /// Only Linux lets a server listen on a port to which another socket is bound.
+    private static final boolean CAN_RESERVE = "Linux".equals(System.getProperty("os.name"));
+
+    /// Keeps the sockets from being collected and closed.
+    private static final Queue<Socket> RESERVATIONS = new ConcurrentLinkedQueue<>();
+
     private static final int COUNT = 4_400;
 
     /// Up to four JVMs that run tests at the same time, and number themselves in this property,
@@ -26,8 +41,9 @@ public final class FreePorts {
 
     private FreePorts() {}
 
-    private interface Listener {
-        Closeable listen(int port) throws IOException;
+    private interface Claim {
+        /// @throws IOException if one of the ports is in use
+        void take(int first, int count) throws IOException;
     }
 
     /// {@return a free TCP port of the loopback interface}
@@ -37,29 +53,70 @@ public final class FreePorts {
 
     /// {@return the first of several consecutive free TCP ports of the loopback interface}
     public static int tcp(int count) {
-        return free(count, port -> new ServerSocket(port, 1, InetAddress.getLoopbackAddress()));
+        if (!CAN_RESERVE) {
+            return search(count, FreePorts::probeTcp);
+        } else if (count > 1) {
+            return search(count, FreePorts::reserve);
+        }
+        try {
+            return reserve(0, 1);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /// {@return a free UDP port of the loopback interface}
     public static int udp() {
-        return free(1, port -> new DatagramSocket(port, InetAddress.getLoopbackAddress()));
+        return search(
+                1, (port, _) -> new DatagramSocket(port, InetAddress.getLoopbackAddress()).close());
     }
 
-    private static int free(int count, Listener listener) {
+    private static int search(int count, Claim claim) {
         for (int i = 0; i < COUNT; i++) {
             int first = FIRST + Math.floorMod(NEXT.getAndAdd(count), COUNT);
-            if (IntStream.range(first, first + count).allMatch(port -> isFree(port, listener))) {
+            if (first + count <= FIRST + COUNT && succeeds(claim, first, count)) {
                 return first;
             }
         }
         throw new AssertionError("no free port from " + FIRST + " to " + (FIRST + COUNT - 1));
     }
 
-    private static boolean isFree(int port, Listener listener) {
-        try (Closeable _ = listener.listen(port)) {
+    private static boolean succeeds(Claim claim, int first, int count) {
+        try {
+            claim.take(first, count);
             return true;
         } catch (IOException e) {
             return false;
         }
+    }
+
+    private static void probeTcp(int first, int count) throws IOException {
+        for (int port = first; port < first + count; port++) {
+            new ServerSocket(port, 1, InetAddress.getLoopbackAddress()).close();
+        }
+    }
+
+    /// Reserves all ports or none.
+    ///
+    /// @param first 0 lets the system choose a single port
+    /// @return the first port
+    private static int reserve(int first, int count) throws IOException {
+        List<Socket> sockets = new ArrayList<>();
+        try {
+            for (int port = first; port < first + count; port++) {
+                Socket socket = new Socket();
+                sockets.add(socket);
+                socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+                // Set after binding, so that binding fails on the reservation of another JVM.
+                socket.setReuseAddress(true);
+            }
+        } catch (IOException e) {
+            for (Socket socket : sockets) {
+                socket.close();
+            }
+            throw e;
+        }
+        RESERVATIONS.addAll(sockets);
+        return sockets.getFirst().getLocalPort();
     }
 }
