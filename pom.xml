@@ -33,6 +33,7 @@
     <module>engine</module>
     <module>api</module>
     <module>client</module>
+    <module>launcher</module>
     <module>admin</module>
     <module>cli</module>
     <module>plugins/storage-file</module>
@@ -304,6 +305,11 @@
       <dependency>
         <groupId>io.ridgeline</groupId>
         <artifactId>ridgeline-client</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.ridgeline</groupId>
+        <artifactId>ridgeline-launcher</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -21,6 +21,10 @@
       <artifactId>ridgeline-client</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.ridgeline</groupId>
+      <artifactId>ridgeline-launcher</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
     </dependency>

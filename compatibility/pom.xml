@@ -13,11 +13,15 @@
   <description>Fails the build if a program that was written against a release would break</description>
 
   <dependencies>
-    <!-- The only dependency of the main code: the scripts run it with the CLI jar of any release as its class path. -->
+    <!-- The only dependencies of the main code: run-class runs it with the CLI jar of any release, and compiles the launcher. -->
     <dependency>
       <groupId>io.ridgeline</groupId>
       <artifactId>ridgeline-cli</artifactId>
       <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.ridgeline</groupId>
+      <artifactId>ridgeline-launcher</artifactId>
     </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>

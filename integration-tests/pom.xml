@@ -13,7 +13,7 @@
   <description>Real processes, real sockets, real crashes</description>
 
   <properties>
-    <!-- Longer runs: ./mvnw -pl integration-tests verify -Dit.test=KillIT -Dit.kill.rounds=500 -->
+    <!-- Longer runs: ./mvnw -pl integration-tests verify -Plong -Dit.test=KillIT -Dit.kill.rounds=500 -->
     <it.kill.rounds>2</it.kill.rounds>
     <it.subscription.readers>12</it.subscription.readers>
     <it.connections>10000</it.connections>
@@ -138,6 +138,11 @@
     <dependency>
       <groupId>io.ridgeline</groupId>
       <artifactId>ridgeline-client</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.ridgeline</groupId>
+      <artifactId>ridgeline-launcher</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -463,11 +468,6 @@
     <!-- Larger tests, one at a time. -->
     <profile>
       <id>long</id>
-      <activation>
-        <property>
-          <name>it.test</name>
-        </property>
-      </activation>
       <properties>
         <it.forks>1</it.forks>
         <it.segment/>

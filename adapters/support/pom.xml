@@ -18,6 +18,10 @@
       <artifactId>ridgeline-client</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.ridgeline</groupId>
+      <artifactId>ridgeline-launcher</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.google.code.gson</groupId>
       <artifactId>gson</artifactId>
     </dependency>

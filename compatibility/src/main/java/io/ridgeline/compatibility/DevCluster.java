@@ -2,25 +2,29 @@ package io.ridgeline.compatibility;
 
 import static java.util.stream.Collectors.joining;
 
+import io.ridgeline.launcher.ChildProcess;
+import io.ridgeline.launcher.ReadyNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.List;
 
 /// A cluster that `ridgeline dev` runs.
 final class DevCluster implements AutoCloseable {
-    private final Path out;
-    private final Path err;
+    private static final Duration START_TIMEOUT = Duration.ofSeconds(90);
+
     private final Path nodesOut;
-    private final Process process;
+    private final ChildProcess dev;
+    private List<ReadyNode> nodes = List.of();
 
     /// Starts the cluster, without waiting for it.
     ///
     /// @param arguments the command line, which must include `--json`
     DevCluster(Programs programs, List<String> arguments) throws IOException {
-        out = programs.folder().resolve("dev.out");
-        err = programs.folder().resolve("dev.err");
+        Path out = programs.folder().resolve("dev.out");
+        Path err = programs.folder().resolve("dev.err");
         nodesOut = Files.writeString(programs.folder().resolve("nodes.out"), "");
         // Replaces the start script, which would build the checkout and create caches in it.
         Path script = programs.folder().resolve("start-node");
@@ -33,26 +37,20 @@ final class DevCluster implements AutoCloseable {
                                         .collect(joining(" ")),
                                 quoted(nodesOut.toString())));
         Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwx------"));
-        process = programs.start(arguments, out, err, "-Dridgeline.script=" + script);
+        dev = programs.start(arguments, out, err, "-Dridgeline.script=" + script);
     }
 
     private static String quoted(String word) {
         return "'" + word.replace("'", "'\\''") + "'";
     }
 
-    void awaitReady() throws IOException, InterruptedException {
-        Json printed =
-                Await.until(
-                        this::output,
-                        json -> !json.texts(".ready").isEmpty() || !process.isAlive());
-        if (printed.texts(".ready").isEmpty()) {
-            throw new IOException("the cluster did not start: " + Files.readString(err));
-        }
+    void awaitReady() throws IOException {
+        nodes = dev.awaitReady(START_TIMEOUT);
     }
 
     /// {@return the output of `ridgeline dev` so far}
     Json output() throws IOException {
-        return Json.parseLines(Files.readString(out));
+        return Json.parseLines(dev.output());
     }
 
     /// {@return the output of `ridgeline start` of all nodes so far}
@@ -61,18 +59,19 @@ final class DevCluster implements AutoCloseable {
     }
 
     /// {@return the address for clients of a node, counted from 1}
-    String server(int node) throws IOException {
-        return "localhost:" + output().texts(".port").get(node - 1);
+    String server(int node) {
+        return "localhost:" + nodes.get(node - 1).port();
     }
 
-    List<String> managementPorts() throws IOException {
-        return output().texts(".managementPort").stream().distinct().toList();
+    List<String> managementPorts() {
+        return nodes.stream().map(node -> Integer.toString(node.managementPort())).toList();
     }
 
     /// Kills the first process of a node, counted from 1.
     void kill(int node) throws IOException {
         long pid = Long.parseLong(output().texts(".pid").get(node - 1));
-        process.children()
+        dev.process()
+                .children()
                 .filter(each -> each.pid() == pid)
                 .forEach(ProcessHandle::destroyForcibly);
     }
@@ -81,14 +80,12 @@ final class DevCluster implements AutoCloseable {
     ///
     /// @return the exit code
     int stop() throws InterruptedException {
-        process.destroy();
-        return process.waitFor();
+        dev.terminate();
+        return dev.process().waitFor();
     }
 
     @Override
     public void close() {
-        List<ProcessHandle> nodes = process.descendants().toList();
-        process.destroyForcibly().onExit().join();
-        nodes.forEach(ProcessHandle::destroyForcibly);
+        dev.close();
     }
 }

@@ -4,11 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ridgeline.cli.Ridgeline;
 import io.ridgeline.cli.output.Terminal;
+import io.ridgeline.launcher.ChildProcess;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -69,7 +71,7 @@ final class Programs implements AutoCloseable {
     }
 
     /// Starts the server program, with its output in two files.
-    Process start(List<String> arguments, Path out, Path err, String... jvmOptions)
+    ChildProcess start(List<String> arguments, Path out, Path err, String... jvmOptions)
             throws IOException {
         List<String> command = serverCommand(jvmOptions);
         command.addAll(arguments);
@@ -79,21 +81,18 @@ final class Programs implements AutoCloseable {
                         .redirectOutput(out.toFile())
                         .redirectError(err.toFile());
         builder.environment().keySet().removeIf(name -> name.startsWith("RIDGELINE_"));
-        return builder.start();
+        return ChildProcess.start(builder, Duration.ZERO);
     }
 
     /// Runs a command of the server program to its end.
     Result server(List<String> arguments) throws IOException, InterruptedException {
         Path out = Files.createTempFile(folder, "command", ".out");
         Path err = Files.createTempFile(folder, "command", ".err");
-        Process process = start(arguments, out, err);
-        try {
-            if (!process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-                throw new IOException(arguments + " did not end: " + Files.readString(err));
+        try (ChildProcess child = start(arguments, out, err)) {
+            if (!child.process().waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+                throw new IOException(arguments + " did not end: " + child.log());
             }
-            return new Result(process.exitValue(), Files.readString(out), Files.readString(err));
-        } finally {
-            process.destroyForcibly();
+            return new Result(child.process().exitValue(), child.output(), child.log());
         }
     }
 

@@ -1,11 +1,10 @@
 package io.ridgeline.benchmarks.comparison;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ridgeline.benchmarks.process.Processes;
 import io.ridgeline.client.RidgelineClient;
+import io.ridgeline.launcher.ChildProcess;
+import io.ridgeline.launcher.ReadyNode;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -24,14 +23,13 @@ final class RidgelineCluster implements RatedContender {
     static final String APPENDS = "ridgeline_turn_appends_sum";
 
     private static final String EVENT_BYTES = "256";
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     private final String script;
     private final Path folder;
     private final int seconds;
     private final int warmUpSeconds;
-    private final Process process;
-    private final List<JsonNode> nodes;
+    private final ChildProcess child;
+    private final List<ReadyNode> nodes;
 
     /// Starts the nodes and waits until they are ready.
     ///
@@ -55,10 +53,8 @@ final class RidgelineCluster implements RatedContender {
         }
         command.addAll(List.of(options));
         command.add("--json");
-        Path output = folder.resolve("nodes");
-        process = Processes.start(command, output);
-        Processes.awaitReady("Ridgeline", process, () -> ready(output).size() == nodes);
-        this.nodes = ready(output);
+        child = Processes.startNodes(Processes.withOutput(command, folder.resolve("nodes")));
+        this.nodes = Processes.awaitNodes(child);
     }
 
     /// Starts the nodes of a checkout once its caches of the JVM are trained, which would disturb
@@ -74,24 +70,6 @@ final class RidgelineCluster implements RatedContender {
         return new RidgelineCluster(checkout, folder, nodes, seconds, 0);
     }
 
-    /// {@return the addresses that the nodes have printed; empty until all are ready}
-    private static List<JsonNode> ready(Path output) {
-        List<JsonNode> found = new ArrayList<>();
-        boolean isReady = false;
-        try {
-            for (String text : Files.readAllLines(output)) {
-                JsonNode line = JSON.readTree(text);
-                isReady |= line.path("ready").asBoolean();
-                if (line.has("managementPort")) {
-                    found.add(line);
-                }
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        return isReady ? found : List.of();
-    }
-
     @Override
     public String name() {
         return "Ridgeline";
@@ -104,25 +82,22 @@ final class RidgelineCluster implements RatedContender {
 
     /// {@return the gRPC port of the first node}
     int port() {
-        return nodes.getFirst().get("port").asInt();
+        return nodes.getFirst().port();
     }
 
     /// {@return the HTTP port of the first node}
     int managementPort() {
-        return nodes.getFirst().get("managementPort").asInt();
+        return nodes.getFirst().managementPort();
     }
 
     /// {@return the address of the node with a name}
     String server(String name) {
         return address(
-                nodes.stream()
-                        .filter(node -> node.path("node").asText().equals(name))
-                        .findAny()
-                        .orElseThrow());
+                nodes.stream().filter(node -> node.name().equals(name)).findAny().orElseThrow());
     }
 
-    private static String address(JsonNode node) {
-        return "localhost:" + node.get("port").asInt();
+    private static String address(ReadyNode node) {
+        return "localhost:" + node.port();
     }
 
     private List<String> bench(String what, String... more) {
@@ -142,7 +117,11 @@ final class RidgelineCluster implements RatedContender {
     long liveHeapBytes() throws IOException {
         String jcmd = Path.of(Processes.java()).resolveSibling("jcmd").toString();
         String histogram =
-                Processes.run(List.of(jcmd, Long.toString(process.pid()), "GC.class_histogram"))
+                Processes.run(
+                                List.of(
+                                        jcmd,
+                                        Long.toString(child.process().pid()),
+                                        "GC.class_histogram"))
                         .strip();
         return Long.parseLong(histogram.substring(histogram.lastIndexOf(' ') + 1));
     }
@@ -150,7 +129,8 @@ final class RidgelineCluster implements RatedContender {
     /// {@return the bytes that a single node has had written to the disk so far}
     long bytesWritten() throws IOException {
         String name = "write_bytes: ";
-        return Files.readAllLines(Path.of("/proc", Long.toString(process.pid()), "io")).stream()
+        return Files.readAllLines(Path.of("/proc", Long.toString(child.process().pid()), "io"))
+                .stream()
                 .filter(line -> line.startsWith(name))
                 .mapToLong(line -> Long.parseLong(line.substring(name.length())))
                 .sum();
@@ -158,17 +138,17 @@ final class RidgelineCluster implements RatedContender {
 
     /// Sends a signal to a single node.
     void signal(String signal) throws IOException {
-        Processes.signal(process, signal);
+        Processes.signal(child.process(), signal);
     }
 
     /// Ends a single node at once, unless it has ended.
     void kill() {
-        process.destroyForcibly();
+        child.kill();
     }
 
     /// {@return the CPU time that all nodes have taken so far}
     double cpuSeconds() {
-        ProcessHandle main = process.toHandle();
+        ProcessHandle main = child.process().toHandle();
         return Stream.concat(Stream.of(main), main.descendants())
                 .mapToDouble(Processes::cpuSeconds)
                 .sum();
@@ -228,11 +208,10 @@ final class RidgelineCluster implements RatedContender {
     double counter(String metric) throws IOException {
         double sum = 0;
         try (HttpClient http = HttpClient.newHttpClient()) {
-            for (JsonNode node : nodes) {
+            for (ReadyNode node : nodes) {
                 URI metrics =
                         URI.create(
-                                "http://localhost:%d/q/metrics"
-                                        .formatted(node.get("managementPort").asInt()));
+                                "http://localhost:%d/q/metrics".formatted(node.managementPort()));
                 HttpRequest request =
                         HttpRequest.newBuilder(metrics).timeout(Duration.ofSeconds(10)).build();
                 sum +=
@@ -253,7 +232,7 @@ final class RidgelineCluster implements RatedContender {
 
     @Override
     public void close() {
-        Processes.stop(process);
+        child.close();
     }
 
     /// {@return a client with a long timeout} A short interruption must not end a run of several

@@ -3,6 +3,7 @@ package io.ridgeline.benchmarks.faults;
 import io.ridgeline.benchmarks.process.Processes;
 import io.ridgeline.benchmarks.process.SlowDisk;
 import io.ridgeline.client.RidgelineClient;
+import io.ridgeline.launcher.ChildProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -20,7 +21,7 @@ final class Hosts {
     private final Path checkout;
     private final Path work;
     private final Network network = new Network();
-    private final Map<Integer, Process> nodes = new ConcurrentHashMap<>();
+    private final Map<Integer, ChildProcess> nodes = new ConcurrentHashMap<>();
 
     private boolean isClosed;
 
@@ -84,31 +85,31 @@ final class Hosts {
             throw new IOException("interrupted");
         }
         ProcessBuilder builder =
-                new ProcessBuilder(Network.on(host, List.of(script(), "start")))
+                new ProcessBuilder(Network.on(host, List.of(script(), "start", "--json")))
                         .directory(work.resolve("cluster/n" + host).toFile())
                         .redirectOutput(file(host, "out").toFile())
                         .redirectError(
                                 ProcessBuilder.Redirect.appendTo(file(host, "log").toFile()));
         builder.environment().put("LD_PRELOAD", work.resolve("slow-disk").toString());
         builder.environment().put("SLOW_DISK", file(host, "delay").toString());
-        nodes.put(host, builder.start());
+        nodes.put(host, Processes.startNodes(builder));
     }
 
     private void awaitReady(int host) throws IOException {
-        Processes.awaitReady("n" + host, node(host), () -> file(host, "out").toFile().length() > 0);
+        Processes.awaitNodes(node(host));
     }
 
     private Path file(int host, String extension) {
         return work.resolve("n" + host + "." + extension);
     }
 
-    private Process node(int host) {
+    private ChildProcess node(int host) {
         return Objects.requireNonNull(nodes.get(host));
     }
 
     void requireAllRunning() throws IOException {
         for (int host : Network.HOSTS) {
-            if (!node(host).isAlive()) {
+            if (!node(host).process().isAlive()) {
                 throw new IOException("n" + host + " has ended; see " + file(host, "log"));
             }
         }
@@ -125,12 +126,12 @@ final class Hosts {
     void pause(int host, Duration duration) throws IOException {
         String script =
                 "kill -STOP %1$d; sleep %2$s; kill -CONT %1$d"
-                        .formatted(node(host).pid(), duration.toMillis() / 1e3);
+                        .formatted(node(host).process().pid(), duration.toMillis() / 1e3);
         Processes.run(List.of("sh", "-c", script));
     }
 
     void restart(int host) throws IOException {
-        Processes.stop(node(host));
+        node(host).close();
         launch(host);
         awaitReady(host);
     }
@@ -187,8 +188,8 @@ final class Hosts {
 
     private synchronized void close() throws IOException {
         isClosed = true;
-        nodes.values().forEach(Process::destroyForcibly);
-        nodes.values().forEach(Processes::stop);
+        nodes.values().forEach(ChildProcess::kill);
+        nodes.values().forEach(ChildProcess::close);
         network.close();
     }
 }

@@ -1,5 +1,7 @@
 package io.ridgeline.benchmarks.process;
 
+import io.ridgeline.launcher.ChildProcess;
+import io.ridgeline.launcher.ReadyNode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
@@ -11,13 +13,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /// Starts programs and waits for them.
 public final class Processes {
     private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
 
     private Processes() {}
 
@@ -54,10 +56,24 @@ public final class Processes {
 
     /// Starts a program in the background. Its output goes to a file.
     public static Process start(List<String> command, Path output) throws IOException {
+        return withOutput(command, output).start();
+    }
+
+    /// {@return a command whose standard output goes to a file, and its log next to that}
+    public static ProcessBuilder withOutput(List<String> command, Path output) {
         return new ProcessBuilder(command)
                 .redirectOutput(output.toFile())
-                .redirectError(Path.of(output + ".err").toFile())
-                .start();
+                .redirectError(Path.of(output + ".err").toFile());
+    }
+
+    /// Starts `ridgeline start --json` or `ridgeline dev --json` in the background.
+    public static ChildProcess startNodes(ProcessBuilder command) throws IOException {
+        return ChildProcess.start(command, STOP_TIMEOUT);
+    }
+
+    /// {@return the nodes of a process of [#startNodes], once all are ready}
+    public static List<ReadyNode> awaitNodes(ChildProcess process) throws IOException {
+        return process.awaitReady(START_TIMEOUT);
     }
 
     /// {@return the user and system time that a process has taken so far, in seconds}
@@ -74,7 +90,7 @@ public final class Processes {
     public static void stop(Process process) {
         process.destroy();
         try {
-            if (!process.waitFor(30, TimeUnit.SECONDS)) {
+            if (!process.waitFor(STOP_TIMEOUT)) {
                 process.destroyForcibly();
             }
         } catch (InterruptedException e) {

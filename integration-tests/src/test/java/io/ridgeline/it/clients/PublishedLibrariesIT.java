@@ -121,6 +121,7 @@ class PublishedLibrariesIT {
                 .containsExactlyInAnyOrder(
                         "ridgeline-api",
                         "ridgeline-client",
+                        "ridgeline-launcher",
                         "ridgeline-adapter-support",
                         "ridgeline-spring-boot-starter");
     }
@@ -133,9 +134,10 @@ class PublishedLibrariesIT {
         return new IsolatedMaven(folder.resolve("maven"), repository());
     }
 
-    /// {@return the artifact ids of the API, the client and all adapters}
+    /// {@return the artifact ids of the API, the client, the launcher and all adapters}
     private static List<String> libraries() throws IOException {
-        List<String> libraries = new ArrayList<>(List.of("ridgeline-api", "ridgeline-client"));
+        List<String> libraries =
+                new ArrayList<>(List.of("ridgeline-api", "ridgeline-client", "ridgeline-launcher"));
         Path adapters = ROOT.resolve("adapters");
         for (String module : XmlFile.read(adapters.resolve("pom.xml")).texts("//module")) {
             if (!module.endsWith("example")) {

@@ -1,6 +1,6 @@
 package io.ridgeline.it.process;
 
-import java.io.File;
+import io.ridgeline.launcher.ChildProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -11,26 +11,15 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.awaitility.Awaitility;
-import org.awaitility.core.ConditionTimeoutException;
 
 /// A command line to run as a process. Its output goes to files, because a full pipe would block
 /// it.
 public final class Command {
     private static final AtomicInteger COUNT = new AtomicInteger();
 
-    /// All started processes. They are killed when the tests are aborted.
-    private static final Set<Process> STARTED = ConcurrentHashMap.newKeySet();
-
-    static {
-        Runtime.getRuntime()
-                .addShutdownHook(new Thread(() -> STARTED.forEach(Command::kill), "end-processes"));
-    }
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(5);
 
     private final List<String> line = new ArrayList<>();
     private final Map<String, String> environment = new HashMap<>();
@@ -166,34 +155,24 @@ public final class Command {
             }
             builder.redirectOutput(out.toFile());
             builder.redirectError(err.toFile());
-            Process process = builder.start();
-            STARTED.add(process);
-            return new Running(process, line, out.toFile(), err.toFile());
+            return new Running(ChildProcess.start(builder, Duration.ZERO), line, output);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    private static void kill(Process process) {
-        // Descendants are found by pid, and that of an ended process may belong to another one.
-        if (process.isAlive()) {
-            process.descendants().forEach(ProcessHandle::destroyForcibly);
-        }
-        process.destroyForcibly();
-    }
-
-    /// A running command.
+    /// A running command. It is killed when the tests are aborted.
     public static final class Running implements AutoCloseable {
+        private final ChildProcess child;
         private final Process process;
         private final List<String> line;
-        private final File out;
-        private final File err;
+        private final Path folder;
 
-        private Running(Process process, List<String> line, File out, File err) {
-            this.process = process;
+        private Running(ChildProcess child, List<String> line, Path folder) {
+            this.child = child;
+            this.process = child.process();
             this.line = line;
-            this.out = out;
-            this.err = err;
+            this.folder = folder;
         }
 
         /// {@return the process}
@@ -203,7 +182,6 @@ public final class Command {
 
         /// Sends a signal, such as `STOP`, to the process.
         public void signal(String name) {
-            Path folder = Objects.requireNonNull(out.toPath().getParent());
             Outcome outcome = of(folder, "kill", "-" + name, Long.toString(process.pid())).run();
             if (outcome.exit() != 0) {
                 throw new AssertionError("kill: " + outcome);
@@ -212,32 +190,32 @@ public final class Command {
 
         /// {@return the standard output so far}
         public String out() {
-            return read(out);
+            return child.output();
         }
 
         /// {@return the standard error so far}
         public String err() {
-            return read(err);
+            return child.log();
         }
 
         /// Waits for up to five minutes until the standard output contains a text. Kills the
         /// process and fails if it does not.
         public void awaitOutput(String text) {
             try {
-                Awaitility.await()
-                        .atMost(Duration.ofMinutes(5))
-                        .pollDelay(Duration.ZERO)
-                        .pollInterval(Duration.ofMillis(20))
-                        .until(() -> out().contains(text) || !process.isAlive());
-            } catch (ConditionTimeoutException e) {
-                close();
-                throw new AssertionError(line + " did not start in time: " + err(), e);
+                child.awaitOutput(text, START_TIMEOUT);
+            } catch (IOException e) {
+                throw new AssertionError(line + ": " + e.getMessage(), e);
             }
-            if (!out().contains(text)) {
-                close();
-                throw new AssertionError(
-                        "%s ended during its start, with exit code %d: %s"
-                                .formatted(line, process.exitValue(), err()));
+        }
+
+        /// Waits like [#awaitOutput] until a node is ready.
+        ///
+        /// @return its JSON line
+        String awaitReady() {
+            try {
+                return child.awaitReady(START_TIMEOUT).getFirst().json();
+            } catch (IOException e) {
+                throw new AssertionError(line + ": " + e.getMessage(), e);
             }
         }
 
@@ -259,21 +237,13 @@ public final class Command {
 
         /// Sends SIGTERM.
         public void terminate() {
-            process.destroy();
+            child.terminate();
         }
 
         /// Kills the process and its children with SIGKILL.
         @Override
         public void close() {
-            kill(process);
-        }
-
-        private static String read(File file) {
-            try {
-                return Files.readString(file.toPath());
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
+            child.kill();
         }
     }
 }

@@ -424,9 +424,7 @@ public final class Node implements AutoCloseable {
         /// Waits until a launched node is ready.
         public Node await(Command.Running running) {
             try {
-                running.awaitOutput("\n");
-                JsonNode ready = Outcome.parse(running.out().lines().findFirst().orElseThrow());
-                return new Node(running, ready, this);
+                return new Node(running, Outcome.parse(running.awaitReady()), this);
             } catch (RuntimeException | AssertionError e) {
                 running.close();
                 throw e;

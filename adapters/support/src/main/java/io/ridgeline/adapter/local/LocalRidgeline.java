@@ -1,32 +1,25 @@
 package io.ridgeline.adapter.local;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import java.io.BufferedReader;
+import io.ridgeline.launcher.ChildProcess;
+import io.ridgeline.launcher.ReadyNode;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A node or a cluster in child processes, on free ports of the loopback interface. It stops when
+/// A node or a cluster in child processes, on loopback ports that the system chooses. It stops when
 /// it is closed, or when this JVM shuts down.
 ///
 /// ```java
@@ -39,19 +32,10 @@ import org.jspecify.annotations.Nullable;
 public final class LocalRidgeline implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(LocalRidgeline.class.getName());
 
-    /// Below the ports of outgoing connections, which could take one before the node binds it.
-    private static final int FIRST_PORT = 12_000;
-
-    private static final int PORTS_END = 20_000;
-
-    /// The distance between the ports of two nodes of `ridgeline dev`.
-    private static final int PORTS_PER_NODE = 10;
-
     /// The first start in a checkout builds Ridgeline.
-    private static final long START_MINUTES = 10;
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(10);
 
-    private static final long STOP_SECONDS = 30;
-    private static final int LOG_CHARACTERS_MAX = 2_000;
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
     private static final Set<String> LAUNCHER_VARIABLES =
             Set.of(
                     "RIDGELINE_HEAP",
@@ -59,37 +43,36 @@ public final class LocalRidgeline implements AutoCloseable {
                     "RIDGELINE_EXECUTABLE",
                     "RIDGELINE_CACHES");
 
-    private final int nodes;
-    private final int basePort;
     private final Path folder;
     private final boolean temporary;
-    private final Process process;
+    private final ChildProcess process;
     private final Thread shutdownHook = new Thread(this::stop, "ridgeline-local-stop");
+    private volatile List<ReadyNode> nodes = List.of();
 
     private LocalRidgeline(Builder builder) throws IOException {
         Path command = builder.command == null ? findCommand() : builder.command.toAbsolutePath();
-        nodes = builder.nodes;
-        basePort = freePorts(nodes * PORTS_PER_NODE);
         temporary = builder.folder == null;
         folder =
                 builder.folder == null
                         ? Files.createTempDirectory("ridgeline-")
                         : Files.createDirectories(builder.folder.toAbsolutePath());
         List<String> line = new ArrayList<>(List.of(command.toString()));
-        if (nodes == 1) {
-            line.addAll(List.of("start", "--port", Integer.toString(basePort)));
-            line.addAll(List.of("--management-port", Integer.toString(basePort + 1)));
+        if (builder.nodes == 1) {
+            line.addAll(List.of("start", "--port", "0", "--management-port", "0"));
         } else {
-            line.addAll(List.of("dev", "--data", ".", "--nodes", Integer.toString(nodes)));
-            line.addAll(List.of("--base-port", Integer.toString(basePort)));
+            line.addAll(List.of("dev", "--data", ".", "--nodes", Integer.toString(builder.nodes)));
+            line.addAll(List.of("--base-port", "0"));
         }
         line.add("--json");
         builder.settings.forEach((key, value) -> line.add("-D" + key + "=" + value));
         ProcessBuilder launcher =
-                new ProcessBuilder(line).directory(folder.toFile()).redirectError(log().toFile());
+                new ProcessBuilder(line)
+                        .directory(folder.toFile())
+                        .redirectOutput(folder.resolve("output").toFile())
+                        .redirectError(folder.resolve("log").toFile());
         launcher.environment().keySet().removeIf(LocalRidgeline::isApplicationSetting);
         try {
-            process = launcher.start();
+            process = ChildProcess.start(launcher, STOP_TIMEOUT);
         } catch (IOException e) {
             deleteTemporaryFolder();
             throw e;
@@ -123,14 +106,14 @@ public final class LocalRidgeline implements AutoCloseable {
 
     /// {@return the addresses for a client, separated by commas}
     public String servers() {
-        return IntStream.range(0, nodes)
-                .mapToObj(node -> "127.0.0.1:" + (basePort + node * PORTS_PER_NODE))
+        return nodes.stream()
+                .map(node -> "127.0.0.1:" + node.port())
                 .collect(Collectors.joining(","));
     }
 
     /// {@return the address of the web console}
     public URI console() {
-        return URI.create("http://localhost:" + (basePort + 1) + "/console/");
+        return URI.create("http://localhost:" + nodes.get(0).managementPort() + "/console/");
     }
 
     /// {@return the folder with data and logs}
@@ -138,60 +121,8 @@ public final class LocalRidgeline implements AutoCloseable {
         return folder;
     }
 
-    private Path log() {
-        return folder.resolve("log");
-    }
-
-    private static int freePorts(int count) throws IOException {
-        return ThreadLocalRandom.current()
-                .ints(100, FIRST_PORT, PORTS_END - count)
-                .filter(first ->
-                        IntStream.range(first, first + count).allMatch(LocalRidgeline::isFree))
-                .findFirst()
-                .orElseThrow(() ->
-                        new IOException("no free ports from " + FIRST_PORT + " to " + PORTS_END));
-    }
-
-    private static boolean isFree(int port) {
-        try {
-            new ServerSocket(port, 1, InetAddress.getLoopbackAddress()).close();
-            return true;
-        } catch (IOException e) {
-            return false;
-        }
-    }
-
     private void awaitReady() throws IOException {
-        CompletableFuture<Boolean> ready = new CompletableFuture<>();
-        Thread reader = new Thread(() -> readOutput(ready), "ridgeline-local-output");
-        reader.setDaemon(true);
-        reader.start();
-        try {
-            if (!ready.completeOnTimeout(false, START_MINUTES, TimeUnit.MINUTES).get()) {
-                String log = new String(Files.readAllBytes(log()), UTF_8);
-                throw new IOException(
-                        "it did not become ready: "
-                                + log.substring(Math.max(0, log.length() - LOG_CHARACTERS_MAX)));
-            }
-        } catch (ExecutionException e) {
-            throw new IOException("cannot read its output", e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted", e);
-        }
-    }
-
-    private void readOutput(CompletableFuture<Boolean> ready) {
-        try (BufferedReader output = process.inputReader(UTF_8)) {
-            for (String line = output.readLine(); line != null; line = output.readLine()) {
-                if (line.contains("\"ready\":true")) {
-                    ready.complete(true);
-                }
-            }
-            ready.complete(false);
-        } catch (IOException e) {
-            ready.completeExceptionally(e);
-        }
+        nodes = process.awaitReady(START_TIMEOUT);
     }
 
     /// Stops the processes and waits for their end. Deletes the folder if it is a temporary one.
@@ -206,13 +137,7 @@ public final class LocalRidgeline implements AutoCloseable {
     }
 
     private synchronized void stop() {
-        if (process.isAlive()) {
-            List<ProcessHandle> children = process.descendants().toList();
-            process.destroy();
-            process.onExit().completeOnTimeout(process, STOP_SECONDS, TimeUnit.SECONDS).join();
-            children.forEach(ProcessHandle::destroyForcibly);
-            process.destroyForcibly().onExit().join();
-        }
+        process.close();
         deleteTemporaryFolder();
     }
 
