@@ -81,7 +81,8 @@
     <!-- The tags of the tests that do not run. -Pci and -Plong add those with their name. -->
     <test.excluded>ci,long</test.excluded>
     <test.excluded.unit>${test.excluded}</test.excluded.unit>
-    <!-- A test that hangs fails with a dump of all threads. -Plong, or naming the test, lifts the limit. -->
+    <test.excluded.it>${test.excluded}</test.excluded.it>
+    <!-- A test that hangs fails with a dump of all threads. -Plong lifts the limit. -->
     <test.timeout>15m</test.timeout>
     <test.pages/>
     <test.jvm>${test.pages} -Djunit.jupiter.execution.timeout.default=${test.timeout} -Djunit.jupiter.execution.timeout.threaddump.enabled=true -XX:+EnableDynamicAgentLoading --add-opens=java.base/java.lang.invoke=ALL-UNNAMED --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm>
@@ -463,7 +464,7 @@
           <version>${surefire.version}</version>
           <configuration>
             <argLine>@{argLine} ${test.jvm} ${test.jit} -XX:+UseSerialGC</argLine>
-            <excludedGroups>${test.excluded}</excludedGroups>
+            <excludedGroups>${test.excluded.it}</excludedGroups>
           </configuration>
           <executions>
             <execution>
@@ -674,19 +675,26 @@
         <test.excluded>long</test.excluded>
       </properties>
     </profile>
-    <!-- All tests. A test that -Dit.test names runs whatever its tag. -->
+    <!-- All tests, with the optimizing compiler and without a time limit. -->
     <profile>
       <id>long</id>
+      <properties>
+        <test.excluded/>
+        <test.timeout>7d</test.timeout>
+        <test.jit/>
+        <test.processes/>
+      </properties>
+    </profile>
+    <!-- A test that -Dit.test names runs whatever its tag. Nothing else changes, so that a failure of the whole build can be repeated. -->
+    <profile>
+      <id>named-integration-test</id>
       <activation>
         <property>
           <name>it.test</name>
         </property>
       </activation>
       <properties>
-        <test.excluded/>
-        <test.timeout>7d</test.timeout>
-        <test.jit/>
-        <test.processes/>
+        <test.excluded.it/>
       </properties>
     </profile>
     <!-- So does a test that -Dtest names. -->
@@ -699,9 +707,6 @@
       </activation>
       <properties>
         <test.excluded.unit/>
-        <test.timeout>7d</test.timeout>
-        <test.jit/>
-        <test.processes/>
       </properties>
     </profile>
     <!-- Creates the release that users download. -Dquick leaves it out, unless -Pdist is given, too. -->

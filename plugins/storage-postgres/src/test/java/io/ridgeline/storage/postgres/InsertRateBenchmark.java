@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// into a table with unique ids and unique versions. Both take turns, so that other load affects
 /// both.
 ///
-/// `./mvnw -pl plugins/storage-postgres -am test -Dtest=InsertRateBenchmark
+/// `./mvnw -pl plugins/storage-postgres -am test -Plong -Dtest=InsertRateBenchmark
 /// -Dsurefire.failIfNoSpecifiedTests=false`
 class InsertRateBenchmark {
     private static final int PARTITIONS = 8;
