@@ -733,6 +733,18 @@
         <module>simulation</module>
       </modules>
     </profile>
+    <!-- .ci/verify puts this module on the class path of all tests. -->
+    <profile>
+      <id>test-journal</id>
+      <activation>
+        <property>
+          <name>!quick</name>
+        </property>
+      </activation>
+      <modules>
+        <module>.ci/test-journal</module>
+      </modules>
+    </profile>
     <!-- The adapters need large downloads, and are no part of a node. -Dquick leaves them out. -->
     <profile>
       <id>adapters</id>
