@@ -29,6 +29,11 @@
       <groupId>io.ridgeline</groupId>
       <artifactId>ridgeline-front-support</artifactId>
     </dependency>
+    <!-- gRPC brings it anyway. -->
+    <dependency>
+      <groupId>com.google.guava</groupId>
+      <artifactId>guava</artifactId>
+    </dependency>
     <dependency>
       <groupId>org.webjars.npm</groupId>
       <artifactId>lit-html</artifactId>
@@ -63,10 +68,6 @@
       </resource>
     </resources>
     <plugins>
-      <plugin>
-        <groupId>io.smallrye</groupId>
-        <artifactId>jandex-maven-plugin</artifactId>
-      </plugin>
     </plugins>
   </build>
 </project>

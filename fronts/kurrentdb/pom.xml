@@ -75,10 +75,6 @@
           </execution>
         </executions>
       </plugin>
-      <plugin>
-        <groupId>io.smallrye</groupId>
-        <artifactId>jandex-maven-plugin</artifactId>
-      </plugin>
     </plugins>
   </build>
 </project>

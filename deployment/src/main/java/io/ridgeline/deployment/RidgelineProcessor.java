@@ -23,8 +23,9 @@ import io.quarkus.deployment.pkg.builditem.CurateOutcomeBuildItem;
 import io.quarkus.maven.dependency.ResolvedDependency;
 import io.quarkus.tls.deployment.spi.TlsRegistryBuildItem;
 import io.ridgeline.runtime.config.NodeVersion;
-import io.ridgeline.runtime.node.service.GrpcServerPreloader;
-import io.ridgeline.runtime.node.service.ManagementLoops;
+import io.ridgeline.runtime.node.Front;
+import io.ridgeline.runtime.node.quarkus.GrpcServerPreloader;
+import io.ridgeline.runtime.node.quarkus.ManagementLoops;
 import io.ridgeline.runtime.provider.ProviderKind;
 import io.ridgeline.runtime.provider.ProviderRegistry;
 import io.vertx.core.http.impl.HttpServerImpl;
@@ -143,10 +144,12 @@ final class RidgelineProcessor {
                 ManagementLoops.OPTIONS_FIELD);
     }
 
-    /// Registers the bundled providers in native images, where the service loader finds only
-    /// registered services.
+    /// Registers the bundled providers and fronts in native images, where the service loader finds
+    /// only registered services.
     @BuildStep
     void registerProviders(BuildProducer<ServiceProviderBuildItem> services) {
+        services.produce(
+                ServiceProviderBuildItem.allProvidersFromClassPath(Front.Provider.class.getName()));
         for (ProviderKind kind : ProviderKind.values()) {
             services.produce(
                     ServiceProviderBuildItem.allProvidersFromClassPath(kind.contract().getName()));

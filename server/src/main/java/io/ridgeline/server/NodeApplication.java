@@ -6,8 +6,8 @@ import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.api.forms.Release;
 import io.ridgeline.runtime.config.NodeVersion;
 import io.ridgeline.runtime.node.Node;
-import io.ridgeline.runtime.node.service.ClientPorts;
-import io.ridgeline.runtime.node.service.ManagementLoops;
+import io.ridgeline.runtime.node.quarkus.ManagementLoops;
+import io.ridgeline.runtime.node.service.NodeAssembly;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.eclipse.microprofile.config.ConfigProvider;
@@ -20,12 +20,12 @@ public final class NodeApplication implements QuarkusApplication {
     private static volatile boolean json;
 
     private final Node node;
-    private final ClientPorts ports;
+    private final NodeAssembly assembly;
     private final ManagementLoops managementLoops;
 
-    NodeApplication(Node node, ClientPorts ports, ManagementLoops managementLoops) {
-        this.node = node;
-        this.ports = ports;
+    NodeApplication(NodeAssembly assembly, ManagementLoops managementLoops) {
+        this.assembly = assembly;
+        node = assembly.node();
         this.managementLoops = managementLoops;
     }
 
@@ -35,7 +35,7 @@ public final class NodeApplication implements QuarkusApplication {
 
     @Override
     public int run(String... args) throws Exception {
-        ports.countConnections();
+        assembly.countConnections(port("quarkus.grpc.server.port"));
         managementLoops.start();
         // Replicas on other nodes may need time. Meanwhile, the health check reports that the node
         // is not ready.

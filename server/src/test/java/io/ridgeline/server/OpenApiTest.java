@@ -7,8 +7,9 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quarkus.test.common.QuarkusTestResource;
 import io.quarkus.test.junit.QuarkusTest;
 import io.restassured.RestAssured;
-import io.ridgeline.http.HttpApi;
+import io.ridgeline.http.HttpFront;
 import io.ridgeline.http.exchange.Route;
+import io.ridgeline.runtime.node.service.NodeAssembly;
 import jakarta.inject.Inject;
 import java.io.IOException;
 import java.util.List;
@@ -25,7 +26,7 @@ import org.junit.jupiter.api.Test;
 @QuarkusTest
 @QuarkusTestResource(TestNode.class)
 class OpenApiTest {
-    @Inject HttpApi api;
+    @Inject NodeAssembly assembly;
 
     @Test
     void theDocumentHasTheSameOperationsAndQueryParametersAsTheRoutes() throws IOException {
@@ -74,7 +75,7 @@ class OpenApiTest {
 
         assertThat(described)
                 .isEqualTo(
-                        api.routes().stream()
+                        routes().stream()
                                 .collect(
                                         Collectors.toMap(
                                                 route -> route.method() + " " + path(route),
@@ -91,7 +92,7 @@ class OpenApiTest {
 
         assertThat(patterns)
                 .containsAll(
-                        api.routes().stream()
+                        routes().stream()
                                 .map(OpenApiTest::path)
                                 .map(path -> path.replaceAll("\\{\\w+}", "[^/]+") + "=" + path)
                                 .toList());
@@ -99,5 +100,12 @@ class OpenApiTest {
 
     private static String path(Route route) {
         return String.join("/", route.path());
+    }
+
+    private List<Route> routes() {
+        return assembly.fronts().stream()
+                .filter(HttpFront.class::isInstance)
+                .flatMap(front -> ((HttpFront) front).routes().stream())
+                .toList();
     }
 }

@@ -26,9 +26,9 @@ import io.ridgeline.runtime.call.UnaryResponses;
 import io.ridgeline.runtime.memory.MemoryShare;
 import io.ridgeline.runtime.memory.MemoryUse;
 import io.ridgeline.runtime.node.Node;
+import io.ridgeline.runtime.node.service.NodeAssembly;
 import io.ridgeline.runtime.read.scan.ScanRequest;
 import io.ridgeline.runtime.store.Store;
-import io.ridgeline.runtime.store.Stores;
 import io.ridgeline.runtime.wire.StoredEvent;
 import jakarta.inject.Inject;
 import java.util.ArrayList;
@@ -55,7 +55,7 @@ class StoreTest {
     private final String stream = "local" + UUID.randomUUID();
     private final ManagedChannel channel = TestNode.channel();
 
-    @Inject Stores stores;
+    @Inject NodeAssembly assembly;
     @Inject Node node;
 
     private MemoryShare memory() {
@@ -79,7 +79,7 @@ class StoreTest {
     }
 
     private Store door() {
-        return stores.logIn(new Caller(new Credentials("", null), "test"));
+        return assembly.stores().logIn(new Caller(new Credentials("", null), "test"));
     }
 
     @Test

@@ -17,7 +17,6 @@ import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.ext.web.RoutingContext;
-import jakarta.inject.Singleton;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Semaphore;
@@ -28,7 +27,6 @@ import java.util.function.Function;
 
 /// Checks the origin and the login of the page's requests, and answers each in a virtual thread.
 /// The nodes that the client calls check the roles.
-@Singleton
 final class ConsoleApi {
     /// Forms and links cannot send this header. Scripts can, but their browser names their origin.
     private static final String CSRF_HEADER = "X-Ridgeline-Console";

@@ -32,7 +32,6 @@ import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.ext.web.RoutingContext;
-import jakarta.inject.Singleton;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,8 +44,7 @@ import java.util.stream.Collectors;
 
 /// Checks the origin and the login of each request, and hands it to its route. The store checks the
 /// rights.
-@Singleton
-public final class HttpApi {
+final class HttpApi {
     private static final String DOCUMENT = "openapi.json";
     private static final long LIMITS_INTERVAL_MILLIS = 500;
 
@@ -90,8 +88,7 @@ public final class HttpApi {
         routes.add(new Route(HttpMethod.GET, "/v1/" + DOCUMENT, List.of(), HttpApi::sendDocument));
     }
 
-    /// {@return all operations of the API}
-    public List<Route> routes() {
+    List<Route> routes() {
         return List.copyOf(routes);
     }
 

@@ -6,8 +6,7 @@ import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerServiceDefinition;
-import io.quarkus.grpc.api.ServerBuilderCustomizer;
-import io.quarkus.grpc.runtime.config.GrpcServerConfiguration;
+import io.grpc.netty.NettyServerBuilder;
 import io.ridgeline.kurrentdb.call.ClientErrors;
 import io.ridgeline.kurrentdb.call.ErrorTrailers;
 import io.ridgeline.kurrentdb.call.FrontCall;
@@ -24,12 +23,11 @@ import io.ridgeline.kurrentdb.write.AppendSessionCall;
 import io.ridgeline.kurrentdb.write.BatchAppendCall;
 import io.ridgeline.kurrentdb.write.DeleteCall;
 import io.ridgeline.runtime.call.RequestHeap;
+import io.ridgeline.runtime.node.Front;
 import io.ridgeline.runtime.node.Node;
 import io.ridgeline.runtime.store.Stores;
 import io.ridgeline.runtime.wire.ByteArrayMarshaller;
 import io.ridgeline.runtime.wire.EncodedMessage;
-import io.vertx.grpc.VertxServerBuilder;
-import jakarta.inject.Singleton;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -37,23 +35,30 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Adds the services of KurrentDB to the node's gRPC server.
-@Singleton
-final class KurrentDbFront implements ServerBuilderCustomizer<VertxServerBuilder> {
+public final class KurrentDbFront implements Front {
     private final Node node;
     private final Stores stores;
 
     /// Null unless `ridgeline.kurrentdb.redirects` is set.
     private final @Nullable Redirects redirects;
 
-    KurrentDbFront(Node node, Stores stores) {
-        this.stores = stores;
-        this.node = node;
+    /// Called by [java.util.ServiceLoader].
+    public static final class Provider implements Front.Provider {
+        @Override
+        public Front create(Dependencies node) {
+            return new KurrentDbFront(node);
+        }
+    }
+
+    private KurrentDbFront(Dependencies dependencies) {
+        stores = dependencies.stores();
+        node = dependencies.node();
         redirects =
                 node.configuration().values().kurrentdb().redirects() ? new Redirects(node) : null;
     }
 
     @Override
-    public void customize(GrpcServerConfiguration configuration, VertxServerBuilder server) {
+    public void addServices(NettyServerBuilder server) {
         boolean isEnabled = node.configuration().values().kurrentdb().enabled();
         Map<String, ServerServiceDefinition.Builder> services = new HashMap<>();
         for (KurrentMethod each : KurrentMethod.values()) {
@@ -82,13 +87,6 @@ final class KurrentDbFront implements ServerBuilderCustomizer<VertxServerBuilder
             server.addTransportFilter(redirects);
         }
         server.intercept(new ErrorTrailers(Set.copyOf(services.keySet())));
-    }
-
-    /// Comes after the node's own guards, so that the interceptor of this front is the outermost
-    /// one.
-    @Override
-    public int priority() {
-        return 1;
     }
 
     private ServerCall.Listener<byte[]> start(

@@ -1,7 +1,6 @@
 package io.ridgeline.front;
 
 import io.netty.util.NetUtil;
-import io.quarkus.tls.TlsConfigurationRegistry;
 import io.ridgeline.admin.OperationException;
 import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.client.ErrorCode;
@@ -11,7 +10,6 @@ import io.ridgeline.runtime.access.DelegatedLogins;
 import io.ridgeline.runtime.config.RidgelineConfig;
 import io.ridgeline.runtime.node.Node;
 import io.vertx.core.Vertx;
-import jakarta.inject.Singleton;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.HashMap;
@@ -20,11 +18,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import javax.security.auth.x500.X500Principal;
 
 /// Keeps a client for each login while it is in use, so that an unused front has neither threads
 /// nor connections. Thread-safe.
-@Singleton
 public final class ClientPool {
     private static final int CLIENTS_MAX = 16;
     private static final Duration IDLE_TIME = Duration.ofSeconds(30);
@@ -33,7 +31,7 @@ public final class ClientPool {
     private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
     private final Node node;
-    private final TlsConfigurationRegistry tls;
+    private final Supplier<List<X509Certificate>> ownChain;
     private final Vertx vertx;
     private final Map<Key, Pooled> clients = new HashMap<>();
 
@@ -50,15 +48,16 @@ public final class ClientPool {
         }
     }
 
-    ClientPool(Node node, TlsConfigurationRegistry tls, Vertx vertx) {
+    /// @param ownChain the current certificate of this node and its issuers; none without TLS
+    public ClientPool(Node node, Supplier<List<X509Certificate>> ownChain, Vertx vertx) {
         this.node = node;
-        this.tls = tls;
+        this.ownChain = ownChain;
         this.vertx = vertx;
     }
 
     /// Runs an action with a client that is logged in with verified credentials.
     public JsonFields use(Credentials credentials, Function<RidgelineClient, JsonFields> action) {
-        Key key = new Key(credentials, NodeCertificates.ownChain(tls));
+        Key key = new Key(credentials, ownChain.get());
         Pooled pooled = acquire(key);
         try {
             return action.apply(pooled.client);
@@ -71,6 +70,16 @@ public final class ClientPool {
     public String advertisedAddress() {
         return ifRunning(Optional.ofNullable(node.running()))
                 .clientAddress(node.configuration().node());
+    }
+
+    /// Closes all clients, which ends their requests. Call it once the node has stopped.
+    public void close() {
+        List<Pooled> all;
+        synchronized (this) {
+            all = List.copyOf(clients.values());
+            clients.clear();
+        }
+        all.forEach(pooled -> pooled.client.close());
     }
 
     private synchronized Pooled acquire(Key key) {

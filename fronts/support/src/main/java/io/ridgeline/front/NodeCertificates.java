@@ -1,10 +1,7 @@
 package io.ridgeline.front;
 
-import io.quarkus.tls.TlsConfiguration;
-import io.quarkus.tls.TlsConfigurationRegistry;
 import io.ridgeline.admin.OperationException;
 import io.ridgeline.client.ErrorCode;
-import io.ridgeline.runtime.config.TlsProperties;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -22,14 +19,6 @@ import javax.net.ssl.X509TrustManager;
 /// The certificates with which a front verifies nodes before it sends them a user's token.
 final class NodeCertificates {
     private NodeCertificates() {}
-
-    /// {@return the current certificate of this node and its issuers; empty without TLS}
-    static List<X509Certificate> ownChain(TlsConfigurationRegistry registry) {
-        return registry.get(TlsProperties.NAME)
-                .map(TlsConfiguration::getKeyStore)
-                .map(TlsProperties::chain)
-                .orElse(List.of());
-    }
 
     /// {@return the chain of this node, and the authorities in a file or else those of the JVM}
     static List<X509Certificate> trusted(List<X509Certificate> ownChain, Optional<String> file) {

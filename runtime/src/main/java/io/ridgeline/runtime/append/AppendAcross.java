@@ -39,7 +39,7 @@ record AppendAcross(
         try {
             request =
                     AppendRequestParser.parseParts(
-                            message, dependencies.limits(), System.currentTimeMillis() * 1_000);
+                            message, dependencies.limits(), dependencies.clock().micros());
         } catch (MalformedProtoException e) {
             throw RefusedException.invalid(
                     "message", "is not an AppendAcrossRequest: " + e.getMessage());

@@ -6,6 +6,7 @@ import io.ridgeline.runtime.append.message.AppendRequestParser;
 import io.ridgeline.runtime.append.message.ParsedAppend;
 import io.ridgeline.runtime.refusal.Addresses;
 import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.time.WallClock;
 import java.util.List;
 
 /// What a call needs to parse, check, route and answer its appends, in that order.
@@ -18,7 +19,8 @@ record AppendDependencies(
         long callBytesMax,
         AppendCheck check,
         AppendRouter router,
-        Addresses addresses) {
+        Addresses addresses,
+        WallClock clock) {
 
     /// {@return the appends of a message that is a list of them; at least one}
     ///
@@ -29,7 +31,7 @@ record AppendDependencies(
         try {
             parsed =
                     AppendRequestParser.parseStreamRequest(
-                            message, callAppendsMax, limits, System.currentTimeMillis() * 1_000);
+                            message, callAppendsMax, limits, clock.micros());
         } catch (MalformedProtoException e) {
             throw RefusedException.invalid("message", "is not an " + type + ": " + e.getMessage());
         }

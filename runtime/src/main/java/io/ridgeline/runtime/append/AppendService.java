@@ -54,7 +54,8 @@ public final class AppendService {
                         config.limits().callBytes().asLongValue(),
                         check,
                         new AppendRouter(context, remoteNodes, admission),
-                        context.addresses());
+                        context.addresses(),
+                        context.wallClock());
     }
 
     /// Checks an `AppendRequest`, and passes it to its shard.
@@ -72,9 +73,7 @@ public final class AppendService {
             parsed =
                     List.of(
                             AppendRequestParser.parseRequest(
-                                    message,
-                                    dependencies.limits(),
-                                    System.currentTimeMillis() * 1_000));
+                                    message, dependencies.limits(), dependencies.clock().micros()));
         } catch (MalformedProtoException e) {
             throw RefusedException.invalid("message", "is not an AppendRequest: " + e.getMessage());
         }
@@ -182,7 +181,7 @@ public final class AppendService {
     public ParsedAppend parse(byte[] message, CallAccess caller) {
         ParsedAppend append =
                 AppendRequestParser.parseRequest(
-                        message, dependencies.limits(), System.currentTimeMillis() * 1_000);
+                        message, dependencies.limits(), dependencies.clock().micros());
         Refusal refusal =
                 append.transaction() == null
                         ? append.refusal()

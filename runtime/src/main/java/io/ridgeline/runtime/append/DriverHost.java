@@ -10,7 +10,6 @@ import io.ridgeline.runtime.context.NodeContext;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.shard.ShardInput;
 import io.ridgeline.runtime.shard.ShardLoop;
-import io.ridgeline.runtime.thread.Threads;
 import io.ridgeline.runtime.thread.TimerThread;
 import io.ridgeline.spi.PartitionId;
 import java.time.Duration;
@@ -29,11 +28,12 @@ final class DriverHost implements TransactionDriver.Host {
     private final NodeContext context;
 
     /// Transactions in progress continue while the node stops.
-    private final TimerThread timer = Threads.timer("transactions");
+    private final TimerThread timer;
 
     private final TransactionDriver driver;
 
     DriverHost(NodeContext context) {
+        timer = context.threads().lastingTimer("transactions");
         this.context = context;
         driver = new TransactionDriver(this, UUID.randomUUID().getLeastSignificantBits());
     }

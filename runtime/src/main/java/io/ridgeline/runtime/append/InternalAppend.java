@@ -44,7 +44,7 @@ public final class InternalAppend {
                         stream.stream(),
                         type,
                         contentType,
-                        TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis()),
+                        context.wallClock().micros(),
                         0,
                         List.of(),
                         metadata,

@@ -69,7 +69,7 @@ public final class BackupCalls {
     /// Begins to record time marks in a data folder.
     public void start(Path dataFolder, PartitionTable partitions) {
         lastBackup = new LastBackup(dataFolder, partitions.clusterId());
-        timeMarks = new TimeMarks(dataFolder, partitions, context.threads());
+        timeMarks = new TimeMarks(dataFolder, partitions, context.threads(), context.wallClock());
     }
 
     /// Records the last time marks. Called before the timers stop.
@@ -131,7 +131,7 @@ public final class BackupCalls {
         LastBackup last = Require.started(lastBackup);
         return CompletableFuture.supplyAsync(
                 () -> {
-                    last.record(request.getTimeMillis(), System.currentTimeMillis());
+                    last.record(request.getTimeMillis(), context.wallClock().millis());
                     return RecordBackupResponse.getDefaultInstance();
                 },
                 marks.thread());

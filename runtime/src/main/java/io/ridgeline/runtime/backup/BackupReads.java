@@ -56,7 +56,7 @@ record BackupReads(NodeContext context, ReadService reads, Executor pages) {
         PartitionView state = stateWith(partition, end.lastSequence());
         boolean hasCommitTimes = state.logVersion() >= Protocol.COMMIT_TIMES;
         return describe(partition, state, state.lastSequence())
-                .setTimeMillis(System.currentTimeMillis())
+                .setTimeMillis(context.wallClock().millis())
                 .setClock(hasCommitTimes ? context.time().clock().now() : 0)
                 .build();
     }

@@ -10,6 +10,7 @@ import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.shard.PartitionTable;
 import io.ridgeline.runtime.thread.NodeThreads;
 import io.ridgeline.runtime.thread.TimerThread;
+import io.ridgeline.runtime.time.WallClock;
 import io.ridgeline.spi.PartitionId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -38,6 +39,7 @@ final class TimeMarks {
     private final TimeMarkLog log;
     private final PartitionTable partitions;
     private final TimerThread timer;
+    private final WallClock clock;
 
     // The following fields belong to the thread of the timer.
     private final Map<PartitionId, PartitionView> sampled = new HashMap<>();
@@ -48,7 +50,8 @@ final class TimeMarks {
     private boolean isFailing;
 
     /// Starts the work in the background.
-    TimeMarks(Path dataFolder, PartitionTable partitions, NodeThreads threads) {
+    TimeMarks(Path dataFolder, PartitionTable partitions, NodeThreads threads, WallClock clock) {
+        this.clock = clock;
         this.log =
                 new TimeMarkLog(
                         dataFolder.resolve("time-marks"),
@@ -95,7 +98,7 @@ final class TimeMarks {
             // The clock is read after the state, so all of these events were confirmed by then.
             marks.add(
                     TimeMark.newBuilder()
-                            .setTimeMillis(System.currentTimeMillis())
+                            .setTimeMillis(clock.millis())
                             .setPartition(partition.id().value())
                             .setHistory(state.history())
                             .setLastSequence(state.lastSequence())

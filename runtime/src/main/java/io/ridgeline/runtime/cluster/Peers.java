@@ -1,6 +1,6 @@
 package io.ridgeline.runtime.cluster;
 
-import io.ridgeline.runtime.thread.Threads;
+import io.ridgeline.runtime.thread.NodeThreads;
 import io.ridgeline.spi.Incarnation;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.ProtocolVersions;
@@ -64,11 +64,12 @@ public final class Peers {
     private @Nullable ConfigurationException rejection;
     private Consumer<ConfigurationException> onRejected = reason -> {};
     private LongConsumer onStartHeard = startedAt -> {};
-    private final Executor startActions = Threads.queue("peer-start", Integer.MAX_VALUE);
+    private final Executor startActions;
 
     /// @param own the hello of this node until [#setRecord] is called
     /// @param sender sends to a peer if it is connected
-    public Peers(Hello own, BiConsumer<NodeId, ByteBuffer> sender) {
+    public Peers(Hello own, BiConsumer<NodeId, ByteBuffer> sender, NodeThreads threads) {
+        startActions = threads.queue("peer-start", Integer.MAX_VALUE);
         this.own = own;
         this.ownVersions = own.versions();
 

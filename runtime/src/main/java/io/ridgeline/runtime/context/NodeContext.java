@@ -7,6 +7,7 @@ import io.ridgeline.runtime.refusal.Require;
 import io.ridgeline.runtime.shard.PartitionTable;
 import io.ridgeline.runtime.thread.NodeThreads;
 import io.ridgeline.runtime.time.NodeTime;
+import io.ridgeline.runtime.time.WallClock;
 import io.ridgeline.spi.NodeId;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -17,18 +18,25 @@ public final class NodeContext {
     private final NodeId self;
     private final Supplier<@Nullable PartitionTable> partitions;
     private final Addresses addresses;
-    private final NodeThreads threads = new NodeThreads();
+    private final NodeThreads threads;
+    private final WallClock wallClock;
     private final PeerMessages peerMessages = new PeerMessages();
     private final NodeTime time;
     private volatile boolean stopping;
 
     /// @param partitions returns null until the node has opened its partitions
     public NodeContext(
-            NodeId self, Supplier<@Nullable PartitionTable> partitions, Addresses addresses) {
+            NodeId self,
+            WallClock wallClock,
+            NodeThreads threads,
+            Supplier<@Nullable PartitionTable> partitions,
+            Addresses addresses) {
+        this.wallClock = wallClock;
+        this.threads = threads;
         this.self = self;
         this.partitions = partitions;
         this.addresses = addresses;
-        time = NodeTime.of(self, threads);
+        time = NodeTime.of(self, wallClock, threads);
     }
 
     /// {@return the name of this node}
@@ -61,6 +69,11 @@ public final class NodeContext {
     /// {@return the messages to and from other nodes}
     public PeerMessages peerMessages() {
         return peerMessages;
+    }
+
+    /// {@return the time of day}
+    public WallClock wallClock() {
+        return wallClock;
     }
 
     /// {@return the clock, and the closed times for ordered readers}

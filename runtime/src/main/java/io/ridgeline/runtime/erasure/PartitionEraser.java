@@ -86,9 +86,7 @@ final class PartitionEraser {
         while (true) {
             Transaction record =
                     new Erasure(log.history(), number, lastLocksIndex, selected)
-                            .toTransaction(
-                                    UUID.randomUUID(),
-                                    TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis()));
+                            .toTransaction(UUID.randomUUID(), context.wallClock().micros());
             AppendResult result = execute(log::partition, record);
             if (result instanceof AppendResult.Appended) {
                 onEffect.run();

@@ -99,7 +99,7 @@ final class Receipts {
 
     /// {@return the receipt for the erasures in the logs of all partitions} Blocks.
     ErasureReceipt issue(List<LogView> logs) {
-        long nowMicros = TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis());
+        long nowMicros = context.wallClock().micros();
         List<LastErasure> erasures =
                 LogViews.map(
                                 logs,

@@ -28,7 +28,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// The events that all calls with one request id cover: those that existed at the first.
@@ -96,7 +95,7 @@ record RequestCut(@Nullable Map<PartitionId, Long> lastOrdinals) {
                         KEY,
                         "$erasure-request",
                         "application/octet-stream",
-                        TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis()),
+                        context.wallClock().micros(),
                         0,
                         List.of(),
                         fingerprint(request),

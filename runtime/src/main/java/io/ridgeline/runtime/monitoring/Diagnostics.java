@@ -1,32 +1,27 @@
 package io.ridgeline.runtime.monitoring;
 
-import io.micrometer.prometheus.PrometheusMeterRegistry;
 import io.ridgeline.engine.Protocol;
 import io.ridgeline.runtime.config.NodeConfiguration;
 import io.ridgeline.runtime.config.NodeVersion;
-import jakarta.inject.Singleton;
 import java.util.List;
 import java.util.Map;
-import java.util.logging.Logger;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Collects the material for a bug report.
-@SuppressWarnings("deprecation") // the registry that the Quarkus extension provides
-@Singleton
-public final class Diagnostics implements AutoCloseable {
+public final class Diagnostics {
     private final NodeConfiguration configuration;
-    private final PrometheusMeterRegistry registry;
-    private final RecentLogs logs = new RecentLogs();
+    private final Supplier<String> metrics;
+    private final Supplier<String> log;
 
-    Diagnostics(NodeConfiguration configuration, PrometheusMeterRegistry registry) {
+    /// @param metrics the meters in the format of Prometheus
+    /// @param log the last lines of the log
+    public Diagnostics(
+            NodeConfiguration configuration, Supplier<String> metrics, Supplier<String> log) {
         this.configuration = configuration;
-        this.registry = registry;
-    }
-
-    /// Starts to collect log lines.
-    public void start() {
-        Logger.getLogger("").addHandler(logs);
+        this.metrics = metrics;
+        this.log = log;
     }
 
     /// {@return texts by file name} Blocks for a moment.
@@ -37,11 +32,11 @@ public final class Diagnostics implements AutoCloseable {
                 "versions.txt",
                 versions(),
                 "metrics.txt",
-                registry.scrape(),
+                metrics.get(),
                 "threads.txt",
                 threads(),
                 "log.txt",
-                logs.text());
+                log.get());
     }
 
     private String settings() {
@@ -85,10 +80,5 @@ public final class Diagnostics implements AutoCloseable {
                                                 .collect(Collectors.joining())))
                 .sorted()
                 .collect(Collectors.joining("\n"));
-    }
-
-    @Override
-    public void close() {
-        Logger.getLogger("").removeHandler(logs);
     }
 }

@@ -2,7 +2,6 @@ package io.ridgeline.runtime.monitoring;
 
 import io.ridgeline.engine.context.EngineEvent;
 import io.ridgeline.engine.state.Role;
-import io.ridgeline.runtime.thread.Threads;
 import io.ridgeline.runtime.thread.TimerThread;
 import io.ridgeline.spi.PartitionId;
 import java.time.Duration;
@@ -29,7 +28,7 @@ final class EngineEventLogger {
     private static final String PARTITIONS = "{}";
 
     private final Duration delay;
-    private final TimerThread timer = Threads.timer("event-log");
+    private final TimerThread timer;
     private final BiConsumer<Logger.Level, String> log;
     private final Map<Line, SortedSet<PartitionId>> pending = new LinkedHashMap<>();
 
@@ -41,7 +40,8 @@ final class EngineEventLogger {
 
     /// @param delay the time from the first event of a line until it is written
     /// @param log writes a line
-    EngineEventLogger(Duration delay, BiConsumer<Logger.Level, String> log) {
+    EngineEventLogger(Duration delay, TimerThread timer, BiConsumer<Logger.Level, String> log) {
+        this.timer = timer;
         this.delay = delay;
         this.log = log;
     }

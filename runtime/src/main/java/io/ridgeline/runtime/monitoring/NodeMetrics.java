@@ -20,6 +20,8 @@ import io.ridgeline.runtime.schema.SchemaValidator;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.shard.ShardLoop;
 import io.ridgeline.runtime.shard.ShardLoopListener;
+import io.ridgeline.runtime.thread.NodeThreads;
+import io.ridgeline.runtime.time.WallClock;
 import io.ridgeline.runtime.trace.PhaseTimes;
 import io.ridgeline.runtime.trace.WritePhase;
 import java.time.Duration;
@@ -39,7 +41,7 @@ public final class NodeMetrics implements ShardLoopListener {
 
     private static final Duration LOG_DELAY = Duration.ofSeconds(1);
 
-    private final EngineEventLogger events = new EngineEventLogger(LOG_DELAY, LOG::log);
+    private final EngineEventLogger events;
     private final MeterRegistry registry;
     private final Tracer tracer;
     private final boolean measuresLatencies;
@@ -55,11 +57,17 @@ public final class NodeMetrics implements ShardLoopListener {
 
     /// @param registry the registry for all meters
     /// @param measuresLatencies whether the latency of appends is recorded
-    public NodeMetrics(MeterRegistry registry, Tracer tracer, boolean measuresLatencies) {
+    public NodeMetrics(
+            MeterRegistry registry,
+            Tracer tracer,
+            boolean measuresLatencies,
+            WallClock clock,
+            NodeThreads threads) {
+        events = new EngineEventLogger(LOG_DELAY, threads.lastingTimer("event-log"), LOG::log);
         this.registry = registry;
         this.tracer = tracer;
         this.measuresLatencies = measuresLatencies;
-        takeovers = new Takeovers(registry);
+        takeovers = new Takeovers(registry, clock);
         syncs =
                 new LatencyHistogram(
                         "sync",

@@ -103,7 +103,7 @@ public final class NodeMonitor {
                         "The time up to which the last backup has all events; 0 if this node knows of none")
                 .register(registry);
         PeerMessages messages = node.context().peerMessages();
-        clocks = new ClockOffsets(messages::send, System::currentTimeMillis);
+        clocks = new ClockOffsets(messages::send, node.context().wallClock()::millis);
         messages.register(PeerMessageType.CLOCK, clocks::onMessage);
     }
 
@@ -158,7 +158,7 @@ public final class NodeMonitor {
                         .setCommit(NodeVersion.release().commit())
                         .setCluster(running.clusterId())
                         .setStartedAtMillis(running.self().startedAt())
-                        .setTimeMillis(System.currentTimeMillis())
+                        .setTimeMillis(node.context().wallClock().millis())
                         .addAllPeers(peers(running))
                         .setDisk(disk(running, now))
                         .addAllBuffers(buffers())

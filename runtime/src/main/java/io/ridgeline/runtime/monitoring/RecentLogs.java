@@ -8,11 +8,13 @@ import org.jboss.logmanager.formatters.PatternFormatter;
 
 /// Keeps the last lines of the log in memory, since the node cannot read back its standard error.
 /// Thread-safe.
-final class RecentLogs extends Handler {
+public final class RecentLogs extends Handler {
+    /// The pattern of a line, for a [PatternFormatter].
+    public static final String FORMAT = "%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5p %c{1}: %s%e%n";
+
     private static final int CHARACTERS_MAX = 256 << 10;
 
-    private final PatternFormatter formatter =
-            new PatternFormatter("%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5p %c{1}: %s%e%n");
+    private final PatternFormatter formatter = new PatternFormatter(FORMAT);
     private final Deque<String> lines = new ArrayDeque<>();
     private int characters;
 
@@ -25,7 +27,8 @@ final class RecentLogs extends Handler {
         }
     }
 
-    synchronized String text() {
+    /// {@return the lines}
+    public synchronized String text() {
         return String.join("", lines);
     }
 

@@ -5,6 +5,7 @@ import io.micrometer.core.instrument.Timer;
 import io.ridgeline.api.v1.TakeoverDetails;
 import io.ridgeline.engine.context.EngineEvent;
 import io.ridgeline.engine.log.EpochStart;
+import io.ridgeline.runtime.time.WallClock;
 import io.ridgeline.spi.PartitionId;
 import java.util.EnumMap;
 import java.util.Locale;
@@ -17,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 
 /// Times the takeovers of this node, and remembers the last one of each partition. Thread-safe.
 final class Takeovers {
+    private final WallClock clock;
     private final Map<Cause, Timer> timers = new EnumMap<>(Cause.class);
     private final Map<PartitionId, Attempt> attempts = new ConcurrentHashMap<>();
     private final Map<PartitionId, TakeoverDetails> last = new ConcurrentHashMap<>();
@@ -35,7 +37,8 @@ final class Takeovers {
 
     private record Attempt(Cause cause, long startedAt) {}
 
-    Takeovers(MeterRegistry registry) {
+    Takeovers(MeterRegistry registry, WallClock clock) {
+        this.clock = clock;
         for (Cause cause : Cause.values()) {
             timers.put(
                     cause,
@@ -71,7 +74,7 @@ final class Takeovers {
             last.put(
                     partition,
                     TakeoverDetails.newBuilder()
-                            .setTimeMillis(System.currentTimeMillis())
+                            .setTimeMillis(clock.millis())
                             .setCause(cause.label())
                             .setSeconds(nanos / 1e9)
                             .build());

@@ -14,7 +14,9 @@ import io.ridgeline.runtime.refusal.Addresses;
 import io.ridgeline.runtime.refusal.Require;
 import io.ridgeline.runtime.shard.PartitionTable;
 import io.ridgeline.runtime.shard.ShardLoopListener;
+import io.ridgeline.runtime.thread.NodeThreads;
 import io.ridgeline.runtime.thread.Threads;
+import io.ridgeline.runtime.time.WallClock;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.ProtocolVersions;
 import io.ridgeline.spi.schema.SchemaFormat;
@@ -37,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The life cycle of a node: start, readiness, failure and stop.
 ///
-/// [#start] and [#stop] are called once each. All other methods are thread-safe and may be called
+/// [#start] and [#stop()] are called once each. All other methods are thread-safe and may be called
 /// before the start; [#running] is null until then.
 public final class Node {
     private static final Logger LOG = Logger.getLogger(Node.class);
@@ -62,23 +64,28 @@ public final class Node {
     /// because an orchestrator may start the nodes one after the other.
     private volatile boolean isWaitingForFounders;
 
-    private volatile @Nullable Thread starter;
+    /// Guarded by this, like the next two.
+    private @Nullable Thread starter;
 
-    /// Guarded by this, like the next one.
     private Consumer<RuntimeException> onFailure = failure -> {};
 
     private @Nullable RuntimeException lateFailure;
 
     /// @param listener observes the loops
-    /// @param memory the memory budget of this process
     public Node(
             NodeConfiguration configuration,
             ShardLoopListener listener,
             AccessControl access,
-            MemoryBudget memory) {
+            MemoryBudget memory,
+            WallClock clock,
+            NodeThreads threads) {
         context =
                 new NodeContext(
-                        configuration.node(), this::partitions, new Addresses(this::clientAddress));
+                        configuration.node(),
+                        clock,
+                        threads,
+                        this::partitions,
+                        new Addresses(this::clientAddress));
         this.configuration = configuration;
         this.access = access;
         this.listener = listener;
@@ -180,7 +187,7 @@ public final class Node {
         return running != null || isWaitingForCluster;
     }
 
-    /// {@return whether [#stop] was called} The node serves until it has handed its work over.
+    /// {@return whether [#stop()] was called} The node serves until it has handed its work over.
     public boolean isAskedToStop() {
         return isAskedToStop;
     }
@@ -248,8 +255,14 @@ public final class Node {
         marker.write();
         CompletableFuture<@Nullable Void> started = new CompletableFuture<>();
         Thread thread = Threads.unstarted("start", () -> start(storage, started));
-        thread.start();
-        starter = thread;
+        synchronized (this) {
+            if (isAskedToStop) {
+                storage.close();
+                throw new IllegalStateException("the node was stopped during its start");
+            }
+            thread.start();
+            starter = thread;
+        }
         try {
             started.join();
         } catch (CompletionException e) {
@@ -336,14 +349,27 @@ public final class Node {
     /// Moves the work to other nodes and finishes the writes in progress, within the configured
     /// grace period. Then it closes everything. Idempotent.
     public void stop() {
+        stop(configuration.values().stopGrace(), true);
+    }
+
+    /// Closes everything without a handover, and without waiting for writes. The other nodes only
+    /// notice that this one is gone. Idempotent.
+    public void abort() {
+        RunningNode now = running;
+        if (now != null && !isAskedToStop) {
+            now.transport().close();
+        }
+        stop(Duration.ZERO, false);
+    }
+
+    private void stop(Duration grace, boolean handsOver) {
         if (isAskedToStop) {
             return;
         }
         isAskedToStop = true;
-        Duration grace = configuration.values().stopGrace();
         long startNanos = System.nanoTime();
         RunningNode now = running;
-        if (now != null && !failed && isAlive()) {
+        if (handsOver && now != null && !failed && isAlive()) {
             new ShutdownHandover(now, features.health(), configuration.values().health().warmUp())
                     .await(grace.dividedBy(2));
         }
@@ -368,7 +394,10 @@ public final class Node {
 
     /// Ends a start that still waits for other nodes.
     private void interruptStart() {
-        Thread started = starter;
+        Thread started;
+        synchronized (this) {
+            started = starter;
+        }
         if (started != null && running == null) {
             started.interrupt();
             try {

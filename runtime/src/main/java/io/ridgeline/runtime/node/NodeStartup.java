@@ -157,7 +157,8 @@ final class NodeStartup {
         requireTransactionsFitMessages();
         FoundingFacts configured = foundingFacts(configuration.values(), topology.view());
         PersistentNodeState state = new PersistentNodeState(storage, configuration.dataFolder());
-        Incarnation run = state.newIncarnation(configuration.node(), System.currentTimeMillis());
+        Incarnation run =
+                state.newIncarnation(configuration.node(), features.context().wallClock().millis());
         ClusterLayout saved = layouts.load().orElse(null);
         Optional<ClusterRecord> recorded = state.record(configured.given(saved));
         Hello hello =
@@ -170,7 +171,7 @@ final class NodeStartup {
                         saved);
         PeerMessages messages = features.context().peerMessages();
         messages.attach(transport);
-        Peers peers = new Peers(hello, messages::send);
+        Peers peers = new Peers(hello, messages::send, features.context().threads());
         topology.onChange(_ -> updateMembers(peers));
         updateMembers(peers);
         peers.onStartHeard(state::onStartHeard);
@@ -253,7 +254,7 @@ final class NodeStartup {
 
     /// On an empty disk, a node does not know its earlier incarnations. Others do, and would reject
     /// one that seems to be older than those, as after a clock that was ahead (H8).
-    private static Incarnation incarnationAfterDataLoss(
+    private Incarnation incarnationAfterDataLoss(
             Incarnation run, PersistentNodeState state, Peers peers) {
         try {
             long latest = peers.awaitLatestOwnStart(LATEST_START_WAIT_NANOS);
@@ -261,7 +262,8 @@ final class NodeStartup {
                 return run;
             }
             state.onStartHeard(latest);
-            Incarnation next = state.newIncarnation(run.node(), System.currentTimeMillis());
+            Incarnation next =
+                    state.newIncarnation(run.node(), features.context().wallClock().millis());
             LOG.infof(
                     "other nodes know a later start of this node, %d: continuing as %s",
                     latest, next);

@@ -51,7 +51,7 @@ final class RankChanges {
                         .toList();
         long millis =
                 stored.isEmpty()
-                        ? System.currentTimeMillis()
+                        ? context.wallClock().millis()
                         : stored.getFirst().data().asReadOnlyByteBuffer().getLong();
         firstUse = new FirstUse(stream, millis);
         if (stored.isEmpty() && mayStore) {
@@ -65,6 +65,7 @@ final class RankChanges {
     /// {@return whether the first lookup after the last loss was recent}
     boolean areRecent() {
         FirstUse known = firstUse;
-        return known != null && System.currentTimeMillis() - known.millis < WARNING_TIME.toMillis();
+        return known != null
+                && context.wallClock().millis() - known.millis < WARNING_TIME.toMillis();
     }
 }

@@ -14,7 +14,6 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// Stores the marks that one reader finds. All readers find the same ones, so it does not matter
@@ -84,7 +83,7 @@ public final class RankMarkWriter {
                                         stream.stream(),
                                         type,
                                         "application/octet-stream",
-                                        TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis()),
+                                        context.wallClock().micros(),
                                         0,
                                         List.of(),
                                         ByteBuffer.allocate(0),

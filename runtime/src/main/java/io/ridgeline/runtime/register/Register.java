@@ -18,7 +18,6 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// A hidden stream with the cluster's own state, which any node changes under an expected version
@@ -110,7 +109,7 @@ public record Register(NodeContext context, StreamKey key, String contentType, R
 
     /// Deletes the records before a version.
     public void trimBefore(long version) {
-        long nowMicros = TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis());
+        long nowMicros = context.wallClock().micros();
         Transaction trim =
                 new Trim(key, version - 1, 0).toTransaction(UUID.randomUUID(), nowMicros);
         InternalAppend.execute(context, partition(), trim, List.of(), unknown);

@@ -98,7 +98,7 @@ public final class RepairCalls {
                         new AdminCommand.Recover(
                                 partition.id(),
                                 end,
-                                System.currentTimeMillis(),
+                                commands.context().wallClock().millis(),
                                 reason,
                                 request.getDryRun(),
                                 reply),

@@ -21,11 +21,13 @@ final class AgreedTime {
     private static final String NAME = "retention-clock";
 
     private final SharedClock clocks;
+    private final boolean trustsJumps;
     private final Supplier<EventStorage> storage;
     private @Nullable RetentionClock clock;
     private RetentionClock.@Nullable State saved;
 
-    AgreedTime(SharedClock clocks, Supplier<EventStorage> storage) {
+    AgreedTime(SharedClock clocks, boolean trustsJumps, Supplier<EventStorage> storage) {
+        this.trustsJumps = trustsJumps;
         this.clocks = clocks;
         this.storage = storage;
     }
@@ -49,7 +51,10 @@ final class AgreedTime {
         }
         RetentionClock.Reading reading =
                 clock.read(
-                        clocks.walls(), clocks.nodes(), System.nanoTime() / 1_000, confirmedMicros);
+                        clocks.walls(),
+                        clocks.nodes(),
+                        System.nanoTime() / 1_000,
+                        trustsJumps ? clocks.ownWallMicros() : confirmedMicros);
         RetentionClock.State state = clock.state();
         if (state != null
                 && (saved == null

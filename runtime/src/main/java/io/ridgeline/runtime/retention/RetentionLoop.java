@@ -13,6 +13,7 @@ import io.ridgeline.runtime.read.ReadService;
 import io.ridgeline.runtime.read.ReadSnapshot;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.thread.TimerThread;
 import io.ridgeline.spi.event.Ordinals;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Trim;
@@ -22,6 +23,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Collectors;
@@ -56,6 +58,7 @@ public final class RetentionLoop {
     private final GroupService groups;
     private final RuleStore rules;
     private final AgreedTime time;
+    private final TimerThread timer;
     private final LongAdder trims = new LongAdder();
     private volatile Map<HeldEvent, Wait> waits = Map.of();
     private volatile List<String> doubts = List.of();
@@ -83,6 +86,7 @@ public final class RetentionLoop {
         this.groups = groups;
         this.rules = rules;
         this.time = time;
+        timer = context.threads().timer("retention");
     }
 
     /// Begins the work in the background.
@@ -91,10 +95,27 @@ public final class RetentionLoop {
                 .timer("retention-watch")
                 .repeat(Duration.ZERO, WATCH_INTERVAL, this::watch);
         if (config.trimsPerSecond() > 0) {
-            context.threads()
-                    .timer("retention")
-                    .repeat(config.interval(), config.interval(), this::enforce);
+            timer.repeat(config.interval(), config.interval(), this::enforce);
         }
+    }
+
+    /// Enforces the rules without waiting for the interval.
+    ///
+    /// @return whether this node coordinates the rules, and has deleted everything that is due
+    public CompletableFuture<Boolean> enforceNow() {
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    boolean coordinated = coordinatesRules();
+                    if (coordinated && config.trimsPerSecond() > 0) {
+                        // Right after a takeover, the local lookup could miss the first rule.
+                        RuleStore.Stored _ = rules.read(new ReadSnapshot(reads));
+                        // A new one makes no pause between two passes over the streams.
+                        enforcer = null;
+                        enforce();
+                    }
+                    return coordinated && coordinatesRules() && failure == null;
+                },
+                timer);
     }
 
     /// {@return the groups that retention waits for}
@@ -150,11 +171,15 @@ public final class RetentionLoop {
 
     /// A cluster that has never had a limit pays only for a local lookup.
     private boolean isInCharge() {
+        return coordinatesRules()
+                && InternalStreamReader.local(reads, RuleStore.KEY).nextVersion() > 0;
+    }
+
+    private boolean coordinatesRules() {
         return !context.isStopping()
                 && context.hasPartitions()
                 && context.self().equals(rules.partition().coordinator())
-                && rules.partition().published().readable()
-                && InternalStreamReader.local(reads, RuleStore.KEY).nextVersion() > 0;
+                && rules.partition().published().readable();
     }
 
     private void enforce() {

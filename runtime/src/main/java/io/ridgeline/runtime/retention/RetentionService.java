@@ -69,7 +69,7 @@ public final class RetentionService {
         this.appends = appends;
         this.groups = groups;
         store = new RuleStore(context, reads);
-        time = new AgreedTime(context.time().clock(), storage);
+        time = new AgreedTime(context.time().clock(), context.wallClock().isTrusted(), storage);
         loop = new RetentionLoop(context, reads, config, groups, store, time);
     }
 

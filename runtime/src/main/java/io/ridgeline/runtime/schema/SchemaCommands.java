@@ -17,6 +17,7 @@ import io.ridgeline.engine.request.SystemNames;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.refusal.Require;
 import io.ridgeline.runtime.register.Register;
+import io.ridgeline.runtime.time.WallClock;
 import io.ridgeline.spi.schema.InvalidSchemaException;
 import io.ridgeline.spi.schema.ParsedSchema;
 import io.ridgeline.spi.schema.SchemaFormat;
@@ -26,7 +27,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /// Changes and lists the registry. Thread-safe. All methods block, and throw [RefusedException].
@@ -36,7 +36,11 @@ import java.util.stream.Collectors;
 ///
 /// @param heapBytesMax the heap that a new schema may take once it is parsed
 public record SchemaCommands(
-        RegistryCache cache, RegistryStream stream, SchemaFormats formats, long heapBytesMax) {
+        RegistryCache cache,
+        RegistryStream stream,
+        SchemaFormats formats,
+        long heapBytesMax,
+        WallClock clock) {
     /// Every node keeps the whole registry in memory.
     private static final long REGISTRY_BYTES_MAX = 8 << 20;
 
@@ -106,7 +110,7 @@ public record SchemaCommands(
                 .setFormat(request.getFormat())
                 .setMessageName(request.getMessageName())
                 .setDefinition(request.getDefinition())
-                .setRegisteredMicros(TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis()))
+                .setRegisteredMicros(clock.micros())
                 .build();
     }
 

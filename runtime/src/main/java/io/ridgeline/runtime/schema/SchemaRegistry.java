@@ -147,6 +147,6 @@ public final class SchemaRegistry {
         if (!context.hasPartitions()) {
             throw new RefusedException(Refusal.starting());
         }
-        return new SchemaCommands(cache, stream, formats, schemaHeapBytesMax);
+        return new SchemaCommands(cache, stream, formats, schemaHeapBytesMax, context.wallClock());
     }
 }

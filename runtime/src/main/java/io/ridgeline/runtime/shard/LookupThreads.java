@@ -2,7 +2,7 @@ package io.ridgeline.runtime.shard;
 
 import io.ridgeline.runtime.thread.Threads;
 import java.util.List;
-import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jboss.logging.Logger;
@@ -14,7 +14,7 @@ final class LookupThreads {
     private static final int THREADS = 16;
     private static final int QUEUED_MAX = 8_192;
 
-    private final Executor workers;
+    private final ExecutorService workers;
 
     LookupThreads(int bucketNumber) {
         workers = Threads.workers("lookup-" + bucketNumber, THREADS, QUEUED_MAX);
@@ -39,6 +39,11 @@ final class LookupThreads {
                 countDown.run();
             }
         }
+    }
+
+    /// Lets the threads end after their lookups.
+    void stop() {
+        workers.shutdown();
     }
 
     private static void run(Runnable lookup, Runnable countDown) {

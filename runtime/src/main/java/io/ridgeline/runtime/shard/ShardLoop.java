@@ -386,6 +386,7 @@ public final class ShardLoop implements Ports {
             listener.onLoopFailed(this, e);
             started.completeExceptionally(e);
         } finally {
+            lookupThreads.stop();
             ended.countDown();
         }
     }

@@ -1,6 +1,5 @@
 package io.ridgeline.runtime.thread;
 
-import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -28,7 +27,7 @@ public final class Threads {
 
     /// {@return an executor that runs its tasks in order, and has a thread only while there is
     /// work}
-    public static Executor queue(String name, int queuedMax) {
+    static ExecutorService queue(String name, int queuedMax) {
         return new ThreadPoolExecutor(
                 0,
                 1,
@@ -39,8 +38,8 @@ public final class Threads {
     }
 
     /// {@return an executor that runs several tasks at once, and has threads only while there is
-    /// work}
-    public static Executor workers(String name, int threads, int queuedMax) {
+    /// work} Its user must shut it down.
+    public static ExecutorService workers(String name, int threads, int queuedMax) {
         ThreadPoolExecutor pool =
                 new ThreadPoolExecutor(
                         threads,
@@ -56,11 +55,6 @@ public final class Threads {
     /// {@return a pool for the tasks of one call, which closes it}
     public static ExecutorService pool(String name, int threads) {
         return Executors.newFixedThreadPool(threads, named(name).daemon().factory());
-    }
-
-    /// {@return a timer that never stops, and has a thread only while there is work}
-    public static TimerThread timer(String name) {
-        return new TimerThread(name);
     }
 
     static Thread.Builder.OfPlatform named(String name) {

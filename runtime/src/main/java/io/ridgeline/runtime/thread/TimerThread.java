@@ -2,6 +2,7 @@ package io.ridgeline.runtime.thread;
 
 import java.time.Duration;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -54,5 +55,14 @@ public final class TimerThread implements Executor {
     /// Does not interrupt a task, which would close the file that it is using.
     void stop() {
         executor.shutdown();
+    }
+
+    /// Stops, and drops the tasks that are not due yet.
+    ///
+    /// @return the executor, whose end can be awaited
+    ExecutorService end() {
+        executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+        executor.shutdown();
+        return executor;
     }
 }

@@ -5,8 +5,6 @@ import io.ridgeline.engine.context.NodeClock;
 import io.ridgeline.runtime.cluster.ClusterLayout;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.event.Ordinals;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -18,15 +16,12 @@ public final class SharedClock implements NodeClock {
     public static final long LEAD_MAX = Ordinals.spanOf(TimeUnit.MINUTES.toMicros(1));
 
     private final NodeId self;
-    private final HybridClock clock =
-            new HybridClock(
-                    0,
-                    System::nanoTime,
-                    () -> ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now()));
+    private final HybridClock clock;
     private @Nullable ClusterLayout layout;
 
-    SharedClock(NodeId self) {
+    SharedClock(NodeId self, WallClock wall) {
         this.self = self;
+        clock = new HybridClock(0, System::nanoTime, wall::preciseMicros);
     }
 
     /// Takes the number of this node from a layout, unless it knows a newer one.

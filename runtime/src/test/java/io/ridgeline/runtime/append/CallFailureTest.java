@@ -17,6 +17,8 @@ import io.ridgeline.runtime.context.NodeContext;
 import io.ridgeline.runtime.memory.MemoryShare;
 import io.ridgeline.runtime.refusal.Addresses;
 import io.ridgeline.runtime.remote.RemoteNodes;
+import io.ridgeline.runtime.thread.NodeThreads;
+import io.ridgeline.runtime.time.WallClock;
 import io.ridgeline.runtime.wire.EncodedMessage;
 import io.ridgeline.runtime.wire.RecordingServerCall;
 import io.ridgeline.spi.NodeId;
@@ -35,7 +37,12 @@ class CallFailureTest {
 
     private final Call call = new Call();
     private final NodeContext node =
-            new NodeContext(new NodeId("a"), () -> null, new Addresses(_ -> ""));
+            new NodeContext(
+                    new NodeId("a"),
+                    WallClock.SYSTEM,
+                    new NodeThreads(),
+                    () -> null,
+                    new Addresses(_ -> ""));
     private final AppendDependencies dependencies =
             new AppendDependencies(
                     new AppendLimits(1_000, 1_000, 10, 100, 10, 1_000, 1_000),
@@ -46,7 +53,8 @@ class CallFailureTest {
                             node,
                             new RemoteNodes(TestConfig.faultTolerance(Map.of())),
                             new AdmissionControl(new MemoryShare(1_000))),
-                    node.addresses());
+                    node.addresses(),
+                    WallClock.SYSTEM);
 
     private Context context = Context.ROOT;
 

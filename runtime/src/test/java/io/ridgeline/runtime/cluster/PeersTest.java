@@ -6,6 +6,7 @@ import static io.ridgeline.runtime.cluster.FoundingFactsTest.founding;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ridgeline.runtime.thread.NodeThreads;
 import io.ridgeline.spi.Incarnation;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.ProtocolVersions;
@@ -48,7 +49,8 @@ class PeersTest {
         Peers peers =
                 new Peers(
                         hello(self, wanted, null),
-                        (to, message) -> sent.put(to, Hello.decode(message)));
+                        (to, message) -> sent.put(to, Hello.decode(message)),
+                        new NodeThreads());
         peers.setMembers(List.of(new NodeId("n1"), new NodeId("n2"), new NodeId("n3")));
         peers.onRejected(rejections::add);
 
@@ -93,7 +95,7 @@ class PeersTest {
         @Test
         void learnsItsLatestStartFromItsPeers() throws Exception {
             Map<NodeId, ByteBuffer> said = new TreeMap<>();
-            Peers second = new Peers(hello("n2", THREE, null), said::put);
+            Peers second = new Peers(hello("n2", THREE, null), said::put, new NodeThreads());
             NodeId self = new NodeId("n1");
             second.setMembers(List.of(self, new NodeId("n2")));
             Incarnation ahead = new Incarnation(self, 9_000);

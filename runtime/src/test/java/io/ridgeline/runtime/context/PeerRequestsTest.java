@@ -7,6 +7,8 @@ import io.ridgeline.runtime.cluster.PeerMessageType;
 import io.ridgeline.runtime.refusal.Addresses;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.thread.NodeThreads;
+import io.ridgeline.runtime.time.WallClock;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.codec.ByteReader;
 import io.ridgeline.spi.transport.Lane;
@@ -19,7 +21,9 @@ class PeerRequestsTest {
     private static final NodeId A = new NodeId("a");
     private static final Duration LONG = Duration.ofMinutes(1);
 
-    private final NodeContext context = new NodeContext(A, () -> null, new Addresses(_ -> ""));
+    private final NodeContext context =
+            new NodeContext(
+                    A, WallClock.SYSTEM, new NodeThreads(), () -> null, new Addresses(_ -> ""));
     private final PeerRequests<String> requests =
             new PeerRequests<>(
                     context,

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ridgeline.engine.context.EngineEvent;
 import io.ridgeline.engine.state.Role;
+import io.ridgeline.runtime.thread.NodeThreads;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
 import java.time.Duration;
@@ -21,7 +22,10 @@ class EngineEventLoggerTest {
     private final EngineEventLogger log = log(Duration.ofDays(1));
 
     private EngineEventLogger log(Duration delay) {
-        return new EngineEventLogger(delay, (level, text) -> lines.add(level + " " + text));
+        return new EngineEventLogger(
+                delay,
+                new NodeThreads().timer("event-log"),
+                (level, text) -> lines.add(level + " " + text));
     }
 
     private static EngineEvent coordinating(int partition, long epoch) {

@@ -13,6 +13,7 @@ import io.ridgeline.runtime.shard.EntrySizes;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.shard.PartitionTable;
 import io.ridgeline.runtime.shard.QuietLoop;
+import io.ridgeline.runtime.time.WallClock;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.storage.LogPosition;
@@ -160,7 +161,11 @@ class PartitionMonitorTest {
         EntrySizes sizes =
                 new EntrySizes(
                         new PartitionTable(QuietLoop.CLUSTER, List.of(other), _ -> other.id()));
-        assertThat(monitor.describe(sizes, new Takeovers(new SimpleMeterRegistry())).getReplicas(1))
+        assertThat(
+                        monitor.describe(
+                                        sizes,
+                                        new Takeovers(new SimpleMeterRegistry(), WallClock.SYSTEM))
+                                .getReplicas(1))
                 .returns(5L, ReplicaLag::getEntries)
                 .returns(2.0, ReplicaLag::getSeconds);
     }

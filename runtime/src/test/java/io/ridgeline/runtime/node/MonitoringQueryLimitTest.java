@@ -15,6 +15,8 @@ import io.ridgeline.runtime.memory.MemoryBudget;
 import io.ridgeline.runtime.monitoring.MonitoringCalls;
 import io.ridgeline.runtime.refusal.Addresses;
 import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.thread.NodeThreads;
+import io.ridgeline.runtime.time.WallClock;
 import io.ridgeline.spi.NodeId;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +32,12 @@ class MonitoringQueryLimitTest {
     private final AccessControl access = AccessControl.of(config);
     private final Features features =
             Features.create(
-                    new NodeContext(new NodeId("a"), () -> null, new Addresses(_ -> "")),
+                    new NodeContext(
+                            new NodeId("a"),
+                            WallClock.SYSTEM,
+                            new NodeThreads(),
+                            () -> null,
+                            new Addresses(_ -> "")),
                     config,
                     access,
                     new MemoryBudget(1L << 30, 1L << 30),

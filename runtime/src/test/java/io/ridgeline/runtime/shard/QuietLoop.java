@@ -20,6 +20,7 @@ import io.ridgeline.runtime.memory.MemoryShare;
 import io.ridgeline.runtime.refusal.Addresses;
 import io.ridgeline.runtime.thread.NodeThreads;
 import io.ridgeline.runtime.time.NodeTime;
+import io.ridgeline.runtime.time.WallClock;
 import io.ridgeline.runtime.trace.PhaseTimes;
 import io.ridgeline.spi.Incarnation;
 import io.ridgeline.spi.NodeId;
@@ -63,7 +64,7 @@ public final class QuietLoop {
     }
 
     static ShardLoop of(SortedMap<PartitionId, List<NodeId>> elsewhere, LogBucket log) {
-        NodeTime time = NodeTime.of(new NodeId("a"), new NodeThreads());
+        NodeTime time = NodeTime.of(new NodeId("a"), WallClock.SYSTEM, new NodeThreads());
         return new ShardLoop(
                 0,
                 log,
@@ -259,6 +260,8 @@ public final class QuietLoop {
     public static NodeContext context(PartitionTable partitions) {
         return new NodeContext(
                 new NodeId("a"),
+                WallClock.SYSTEM,
+                new NodeThreads(),
                 () -> partitions,
                 new Addresses(node -> node + ".example.org:8080"));
     }

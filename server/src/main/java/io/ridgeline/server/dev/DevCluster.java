@@ -1,8 +1,8 @@
 package io.ridgeline.server.dev;
 
 import io.ridgeline.runtime.config.NodeConfiguration;
+import io.ridgeline.runtime.node.service.ListenPorts;
 import io.ridgeline.runtime.provider.ProviderKind;
-import io.ridgeline.server.command.ListenPorts;
 import io.ridgeline.server.setup.DevCertificate;
 import io.ridgeline.spi.config.ConfigurationException;
 import io.ridgeline.spi.transport.TransportIdentity;

@@ -131,7 +131,7 @@ record Host(String node, String address, OptionalInt basePort, String zone) {
     /// {@return where others reach the transport, as a multiaddr}
     String multiaddr() {
         String protocol = isIpv6() ? "ip6" : NetUtil.isValidIpV4Address(address) ? "ip4" : "dns4";
-        return "/%s/%s/tcp/%d".formatted(protocol, address, port(Port.TRANSPORT));
+        return "/%s/%s/tcp/%s".formatted(protocol, address, port(Port.TRANSPORT));
     }
 
     /// {@return the form that [#parseAll] reads}

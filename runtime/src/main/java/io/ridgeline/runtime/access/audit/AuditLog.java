@@ -8,7 +8,8 @@ import io.ridgeline.runtime.access.Command;
 import io.ridgeline.runtime.call.UnaryResponses;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
-import io.ridgeline.runtime.thread.Threads;
+import io.ridgeline.runtime.thread.NodeThreads;
+import io.ridgeline.runtime.time.WallClock;
 import io.ridgeline.spi.NodeId;
 import java.nio.file.Path;
 import java.util.List;
@@ -41,10 +42,13 @@ public final class AuditLog {
 
     private final NodeId node;
     private final AuditFile file;
-    private final Executor writer = Threads.queue("audit", QUEUED_MAX);
+    private final Executor writer;
+    private final WallClock clock;
 
     /// @param folder the data folder of the node
-    public AuditLog(NodeId node, Path folder) {
+    public AuditLog(NodeId node, Path folder, WallClock clock, NodeThreads threads) {
+        this.clock = clock;
+        writer = threads.queue("audit", QUEUED_MAX);
         this.node = node;
         file = new AuditFile(folder, FILE_BYTES_MAX);
     }
@@ -124,7 +128,7 @@ public final class AuditLog {
 
     private AuditRecord describe(Message request, CallAccess caller) {
         return AuditRecord.newBuilder()
-                .setTimeMillis(System.currentTimeMillis())
+                .setTimeMillis(clock.millis())
                 .setNode(node.name())
                 .setUser(caller.userName())
                 .setClientAddress(caller.address())

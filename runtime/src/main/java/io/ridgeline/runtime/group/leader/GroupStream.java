@@ -14,6 +14,7 @@ import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.register.Register;
 import io.ridgeline.runtime.register.Stamp;
 import io.ridgeline.runtime.shard.Partition;
+import io.ridgeline.runtime.time.WallClock;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.storage.Direction;
 import java.nio.ByteBuffer;
@@ -47,12 +48,14 @@ final class GroupStream {
     private final Register register;
     private final ReadService reads;
     private final Duration history;
+    private final WallClock clock;
     private long trimAtNanos = System.nanoTime();
     private Stamp stamp = Stamp.NONE;
     private BooleanSupplier isOverwriting = () -> false;
 
     /// @param history the time for which events are kept that are not needed any more
     GroupStream(NodeContext context, ReadService reads, Duration history) {
+        clock = context.wallClock();
         register = new Register(context, KEY, CONTENT_TYPE, UNKNOWN);
         this.reads = reads;
         this.history = history;
@@ -103,9 +106,9 @@ final class GroupStream {
                 .filter(event -> event.version() == version && event.type().equals(TYPE));
     }
 
-    static ByteBuffer withTime(ByteBuffer event) {
+    static ByteBuffer withTime(long millis, ByteBuffer event) {
         return ByteBuffer.allocate(Long.BYTES + event.remaining())
-                .putLong(System.currentTimeMillis())
+                .putLong(millis)
                 .put(event)
                 .flip();
     }
@@ -126,7 +129,7 @@ final class GroupStream {
                 register.append(
                         write.version(),
                         TYPE,
-                        withTime(event),
+                        withTime(clock.millis(), event),
                         stamp.withDamage(isOverwriting.getAsBoolean()));
         // Only after an append, so that an idle cluster writes nothing (G10).
         if (isAppended && System.nanoTime() - trimAtNanos >= 0) {
@@ -145,7 +148,7 @@ final class GroupStream {
                             .mapToLong(InternalEvent::version)
                             .findFirst()
                             .orElse(0);
-            long oldest = System.currentTimeMillis() - history.toMillis();
+            long oldest = clock.millis() - history.toMillis();
             long old = first;
             for (long recent = reader.nextVersion(); recent - old > 1; ) {
                 long middle = old + (recent - old) / 2;

@@ -13,7 +13,6 @@ import io.ridgeline.runtime.read.ReadService;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
-import io.ridgeline.runtime.thread.Threads;
 import io.ridgeline.runtime.thread.TimerThread;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.codec.ByteWriter;
@@ -54,7 +53,7 @@ public final class LeaderLink {
             Consumer<Directive> members) {
         this.context = context;
         this.members = members;
-        retries = Threads.timer("group-retries");
+        retries = context.threads().lastingTimer("group-retries");
         LeaderLoop leader = new LeaderLoop(context, reads, watcher, memory, history, this::direct);
         loop = leader;
         requests =

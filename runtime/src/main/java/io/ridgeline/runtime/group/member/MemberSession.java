@@ -260,7 +260,7 @@ final class MemberSession implements Dispatcher.Host {
 
     @Override
     public long micros() {
-        return TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis());
+        return node.context().wallClock().micros();
     }
 
     @Override

@@ -11,7 +11,6 @@ import io.ridgeline.runtime.backup.BackupCalls;
 import io.ridgeline.runtime.command.OperatorCommands;
 import io.ridgeline.runtime.monitoring.MonitoringCalls;
 import io.ridgeline.runtime.node.Features;
-import io.ridgeline.runtime.node.Node;
 import io.ridgeline.runtime.repair.RepairCalls;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -23,10 +22,10 @@ public final class AdminService implements BindableService {
     private final MonitoringCalls monitoring;
     private final Features features;
 
-    AdminService(Node node, MonitoringCalls monitoring, AuditLog audit) {
-        this.audit = audit;
-        this.monitoring = monitoring;
-        features = node.features();
+    AdminService(NodeAssembly assembly) {
+        audit = assembly.audit();
+        monitoring = assembly.monitoring();
+        features = assembly.node().features();
     }
 
     @Override

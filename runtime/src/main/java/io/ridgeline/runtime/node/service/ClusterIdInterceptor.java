@@ -30,8 +30,8 @@ public final class ClusterIdInterceptor implements ServerInterceptor {
     private final Node node;
     private final String name;
 
-    ClusterIdInterceptor(Node node) {
-        this.node = node;
+    ClusterIdInterceptor(NodeAssembly assembly) {
+        node = assembly.node();
         name = node.configuration().node().name();
     }
 

@@ -11,8 +11,8 @@ import io.ridgeline.runtime.store.Stores;
 public final class ConsumerGroupsService implements BindableService {
     private final Stores stores;
 
-    ConsumerGroupsService(Stores stores) {
-        this.stores = stores;
+    ConsumerGroupsService(NodeAssembly assembly) {
+        stores = assembly.stores();
     }
 
     @Override

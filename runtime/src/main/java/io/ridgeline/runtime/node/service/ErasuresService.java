@@ -11,8 +11,8 @@ import io.ridgeline.runtime.store.Stores;
 public final class ErasuresService implements BindableService {
     private final Stores stores;
 
-    ErasuresService(Stores stores) {
-        this.stores = stores;
+    ErasuresService(NodeAssembly assembly) {
+        stores = assembly.stores();
     }
 
     @Override

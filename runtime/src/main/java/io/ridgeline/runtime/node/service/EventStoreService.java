@@ -45,8 +45,9 @@ public final class EventStoreService implements BindableService {
     private final NodeContext context;
     private final HostHealth health;
 
-    EventStoreService(Node node, Stores stores) {
-        this.stores = stores;
+    EventStoreService(NodeAssembly assembly) {
+        stores = assembly.stores();
+        Node node = assembly.node();
         context = node.features().context();
         health = node.features().health();
     }

@@ -1,6 +1,5 @@
 package io.ridgeline.runtime.node.service;
 
-import io.quarkus.vertx.http.ManagementInterface;
 import io.ridgeline.runtime.access.AccessControl;
 import io.ridgeline.runtime.access.AccessRefusals;
 import io.ridgeline.runtime.access.Authentication;
@@ -8,14 +7,12 @@ import io.ridgeline.runtime.access.Credentials;
 import io.ridgeline.runtime.config.Exemption;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
+import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
-import jakarta.enterprise.event.Observes;
-import jakarta.inject.Singleton;
 import java.util.Set;
 
 /// Protects the management port with the same users as the API. Only the checks that orchestrators
 /// and load balancers need are open to everyone.
-@Singleton
 final class ManagementAccess {
     private static final Set<String> OPEN_TO_EVERYONE =
             Set.of("/q/health/live", "/q/health/ready", "/q/health/group/traffic");
@@ -29,9 +26,9 @@ final class ManagementAccess {
         this.access = access;
     }
 
-    void protect(@Observes ManagementInterface management) {
+    void protect(Router router) {
         // Only the console and the HTTP API come first. They check logins themselves.
-        management.router().route().order(Integer.MIN_VALUE + 1).handler(this::check);
+        router.route().order(Integer.MIN_VALUE + 1).handler(this::check);
     }
 
     private void check(RoutingContext context) {

@@ -4,81 +4,64 @@ import io.ridgeline.api.v1.HealthFinding;
 import io.ridgeline.api.v1.NodeDetails;
 import io.ridgeline.runtime.monitoring.NodeMonitor;
 import io.ridgeline.runtime.node.Node;
-import io.smallrye.health.api.Wellness;
-import jakarta.enterprise.inject.Produces;
-import jakarta.inject.Singleton;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.stream.Collectors;
-import org.eclipse.microprofile.health.HealthCheck;
+import java.util.Map;
+import java.util.Optional;
 import org.eclipse.microprofile.health.HealthCheckResponse;
-import org.eclipse.microprofile.health.HealthCheckResponseBuilder;
-import org.eclipse.microprofile.health.Liveness;
-import org.eclipse.microprofile.health.Readiness;
-import org.eclipse.microprofile.health.Startup;
 
-/// The health checks of a node.
-///
-/// Orchestrators use startup (the data is recovered), readiness (see [Node#isReady]) and liveness
-/// (false if only a restart helps). Wellness is for people and alerts: it lists the findings of the
-/// [NodeMonitor], and is false if one is critical.
-@Singleton
-final class NodeHealth {
-
+/// The health checks of a node. Orchestrators use the first three.
+public final class NodeHealth {
     private final Node node;
+    private final NodeMonitor monitor;
 
-    NodeHealth(Node node) {
+    NodeHealth(Node node, NodeMonitor monitor) {
         this.node = node;
+        this.monitor = monitor;
     }
 
-    @Produces
-    @Singleton
-    @Startup
-    HealthCheck started() {
-        return () -> response("recovered", node.hasStarted());
+    /// {@return whether the data is recovered}
+    public HealthCheckResponse started() {
+        return response("recovered", node.hasStarted(), Map.of());
     }
 
-    @Produces
-    @Singleton
-    @Readiness
-    HealthCheck ready() {
-        return () -> response("coordinated", node.isReady());
+    /// {@return whether the node [is ready][Node#isReady]}
+    public HealthCheckResponse ready() {
+        return response("coordinated", node.isReady(), Map.of());
     }
 
-    @Produces
-    @Singleton
-    @Liveness
-    HealthCheck live() {
-        return () -> response("buckets", node.isAlive());
+    /// {@return false if only a restart helps}
+    public HealthCheckResponse live() {
+        return response("buckets", node.isAlive(), Map.of());
     }
 
-    @Produces
-    @Singleton
-    @Wellness
-    HealthCheck well(NodeMonitor monitor) {
-        return () -> {
-            List<HealthFinding> findings =
-                    monitor.details().map(NodeDetails::getFindingsList).orElse(List.of());
-            HealthCheckResponseBuilder response =
-                    HealthCheckResponse.named("findings")
-                            .status(findings.stream().noneMatch(HealthFinding::getCritical));
-            findings.stream()
-                    .collect(
-                            Collectors.groupingBy(
-                                    HealthFinding::getCode,
-                                    Collectors.mapping(
-                                            each ->
-                                                    "%s: %s. %s"
-                                                            .formatted(
-                                                                    each.getNode(),
-                                                                    each.getMessage(),
-                                                                    each.getNextStep()),
-                                            Collectors.joining(" "))))
-                    .forEach(response::withData);
-            return response.build();
-        };
+    /// {@return the check for load balancers} It is false unless the node is ready, and while
+    /// callers should avoid it.
+    public HealthCheckResponse traffic() {
+        return response(
+                "preferred", node.isReady() && !node.features().health().isAvoided(), Map.of());
     }
 
-    private static HealthCheckResponse response(String name, boolean up) {
-        return HealthCheckResponse.named(name).status(up).build();
+    /// {@return the findings of the [NodeMonitor], for people and alerts} It is false if one is
+    /// critical.
+    public HealthCheckResponse well() {
+        List<HealthFinding> findings =
+                monitor.details().map(NodeDetails::getFindingsList).orElse(List.of());
+        Map<String, Object> byCode = new LinkedHashMap<>();
+        for (HealthFinding each : findings) {
+            byCode.merge(
+                    each.getCode(),
+                    "%s: %s. %s".formatted(each.getNode(), each.getMessage(), each.getNextStep()),
+                    (earlier, later) -> earlier + " " + later);
+        }
+        return response(
+                "findings", findings.stream().noneMatch(HealthFinding::getCritical), byCode);
+    }
+
+    private static HealthCheckResponse response(String name, boolean up, Map<String, Object> data) {
+        return new HealthCheckResponse(
+                name,
+                up ? HealthCheckResponse.Status.UP : HealthCheckResponse.Status.DOWN,
+                data.isEmpty() ? Optional.empty() : Optional.of(data));
     }
 }

@@ -15,10 +15,10 @@ public final class RetentionRulesService implements BindableService {
     private final Stores stores;
     private final AuditLog audit;
 
-    RetentionRulesService(RetentionService retention, Stores stores, AuditLog audit) {
-        this.stores = stores;
-        this.retention = retention;
-        this.audit = audit;
+    RetentionRulesService(NodeAssembly assembly) {
+        stores = assembly.stores();
+        retention = assembly.retention();
+        audit = assembly.audit();
     }
 
     @Override

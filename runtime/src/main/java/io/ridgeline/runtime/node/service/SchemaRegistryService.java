@@ -5,7 +5,6 @@ import io.grpc.ServerServiceDefinition;
 import io.quarkus.grpc.GrpcService;
 import io.ridgeline.api.v1.SchemaRegistryGrpc;
 import io.ridgeline.runtime.access.audit.AuditLog;
-import io.ridgeline.runtime.node.Node;
 import io.ridgeline.runtime.schema.SchemaRegistry;
 
 /// The gRPC service of the schema registry.
@@ -15,9 +14,9 @@ public final class SchemaRegistryService implements BindableService {
     private final SchemaRegistry registry;
     private final AuditLog audit;
 
-    SchemaRegistryService(Node node, AuditLog audit) {
-        this.registry = node.features().schemas();
-        this.audit = audit;
+    SchemaRegistryService(NodeAssembly assembly) {
+        registry = assembly.node().features().schemas();
+        audit = assembly.audit();
     }
 
     @Override

@@ -18,10 +18,9 @@ public final class UsersService implements BindableService {
     private final AuditLog audit;
     private final BlockingCalls calls = new BlockingCalls("commands about users", 4);
 
-    UsersService(Node node, AuditLog audit) {
-        this.node = node;
-
-        this.audit = audit;
+    UsersService(NodeAssembly assembly) {
+        node = assembly.node();
+        audit = assembly.audit();
     }
 
     @Override

@@ -1,4 +1,4 @@
-/// The application's beans, and the gRPC services, which only delegate to the features.
+/// The wiring of a node, and what it serves on its two ports. It works with and without Quarkus.
 @NullMarked
 package io.ridgeline.runtime.node.service;
 

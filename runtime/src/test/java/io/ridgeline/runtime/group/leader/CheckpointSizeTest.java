@@ -79,7 +79,7 @@ class CheckpointSizeTest implements GroupLeader.Host {
                         0,
                         List.of(),
                         ByteBuffer.allocate(0),
-                        GroupStream.withTime(changes));
+                        GroupStream.withTime(System.currentTimeMillis(), changes));
         Transaction transaction = Transaction.of(GroupStream.KEY.partitionKey(), List.of(event));
         transaction.assign(0, new long[] {0});
         return Entry.of(new PartitionId(0), new LogPosition(1, 1), transaction.committedAt(NOW));

@@ -29,6 +29,7 @@ import io.ridgeline.runtime.shard.PartitionTable;
 import io.ridgeline.runtime.shard.QuietLoop;
 import io.ridgeline.runtime.thread.NodeThreads;
 import io.ridgeline.runtime.time.NodeTime;
+import io.ridgeline.runtime.time.WallClock;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.event.Query;
 import io.ridgeline.spi.storage.Direction;
@@ -185,7 +186,7 @@ class EventScanTest {
         MergeContext merges =
                 new MergeContext(
                         new LocalPartitions(node),
-                        NodeTime.of(new NodeId("a"), new NodeThreads()),
+                        NodeTime.of(new NodeId("a"), WallClock.SYSTEM, new NodeThreads()),
                         new MergeBuffers(new MemoryShare(1 << 20)),
                         stops,
                         1);

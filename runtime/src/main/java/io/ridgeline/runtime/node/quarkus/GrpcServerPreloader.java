@@ -1,4 +1,4 @@
-package io.ridgeline.runtime.node.service;
+package io.ridgeline.runtime.node.quarkus;
 
 import io.quarkus.arc.Arc;
 import io.quarkus.runtime.annotations.Recorder;

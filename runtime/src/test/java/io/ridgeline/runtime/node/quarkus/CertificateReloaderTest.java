@@ -1,4 +1,4 @@
-package io.ridgeline.runtime.node.service;
+package io.ridgeline.runtime.node.quarkus;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -2,8 +2,7 @@ package io.ridgeline.runtime.node.service;
 
 import io.grpc.Codec;
 import io.grpc.DecompressorRegistry;
-import io.quarkus.grpc.api.ServerBuilderCustomizer;
-import io.quarkus.grpc.runtime.config.GrpcServerConfiguration;
+import io.grpc.netty.NettyServerBuilder;
 import io.ridgeline.runtime.access.AccessControl;
 import io.ridgeline.runtime.access.AccessInterceptor;
 import io.ridgeline.runtime.access.OpenCalls;
@@ -15,27 +14,23 @@ import io.ridgeline.runtime.memory.MemoryUse;
 import io.ridgeline.runtime.node.Node;
 import io.ridgeline.runtime.thread.NodeThreads;
 import io.ridgeline.runtime.wire.LimitedGzipDecompressor;
-import io.vertx.grpc.VertxServerBuilder;
-import jakarta.inject.Singleton;
 import java.time.Duration;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.TimeUnit;
 
-/// Configures the gRPC server: encryption, access control, and limits for requests.
-@Singleton
-final class GrpcServerCustomizer implements ServerBuilderCustomizer<VertxServerBuilder> {
+/// The guards of the gRPC server: encryption, access control, and limits for requests.
+final class GrpcGuards {
     private static final Duration LIMITS_INTERVAL = Duration.ofMillis(500);
     private static final Duration USERS_INTERVAL = Duration.ofSeconds(3);
     private static final Duration KEYS_INTERVAL = Duration.ofMillis(200);
 
     private final Node node;
     private final AccessControl access;
-    private final ClientTls tls;
+    private final Encryption tls;
     private final long messageBytesMax;
     private final RequestLimiter limiter;
     private final OpenCalls openCalls;
-    private final AtomicBoolean hasTimers = new AtomicBoolean();
 
-    GrpcServerCustomizer(Node node, AccessControl access, OpenCalls openCalls, ClientTls tls) {
+    GrpcGuards(Node node, AccessControl access, OpenCalls openCalls, Encryption tls) {
         this.tls = tls;
         this.node = node;
         this.access = access;
@@ -52,9 +47,8 @@ final class GrpcServerCustomizer implements ServerBuilderCustomizer<VertxServerB
         this.openCalls = openCalls;
     }
 
-    @Override
-    public void customize(GrpcServerConfiguration configuration, VertxServerBuilder builder) {
-        tls.context().ifPresent(context -> builder.nettyBuilder().sslContext(context));
+    void addTo(NettyServerBuilder builder) {
+        tls.context().ifPresent(builder::sslContext);
         // The interceptor that is added last is the first to see a call.
         builder.addStreamTracerFactory(limiter)
                 .intercept(new AccessInterceptor(access, openCalls))
@@ -66,22 +60,18 @@ final class GrpcServerCustomizer implements ServerBuilderCustomizer<VertxServerB
                         DecompressorRegistry.emptyInstance()
                                 .with(new LimitedGzipDecompressor(messageBytesMax), true)
                                 .with(Codec.Identity.NONE, false))
-                .nettyBuilder()
                 .setBinaryLog(new CheckedMarshallers())
-                .flowControlWindow(RequestLimiter.WINDOW_BYTES);
-        startTimers();
-        tls.startReloading(
-                node.configuration().values().tls(), node.features().context().threads());
+                .flowControlWindow(RequestLimiter.WINDOW_BYTES)
+                // Clients ping an idle connection every 10 s, for which the default would close it.
+                .permitKeepAliveTime(5, TimeUnit.SECONDS)
+                .permitKeepAliveWithoutCalls(true);
     }
 
     /// Starts the checks that repeat. Each has its own thread, because some may have to wait for a
     /// disk or for other servers.
-    private void startTimers() {
-        // Each event loop builds the server.
-        if (hasTimers.getAndSet(true)) {
-            return;
-        }
+    void startTimers() {
         NodeThreads threads = node.features().context().threads();
+        tls.startReloading(node.configuration().values().tls(), threads);
         threads.timer("call-limits")
                 .repeat(
                         LIMITS_INTERVAL,

@@ -1,4 +1,4 @@
-package io.ridgeline.server.command;
+package io.ridgeline.runtime.node.service;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

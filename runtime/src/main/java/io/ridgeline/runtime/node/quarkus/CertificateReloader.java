@@ -1,4 +1,4 @@
-package io.ridgeline.runtime.node.service;
+package io.ridgeline.runtime.node.quarkus;
 
 import com.google.protobuf.ByteString;
 import io.ridgeline.runtime.thread.TimerThread;

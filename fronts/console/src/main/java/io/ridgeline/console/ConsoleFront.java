@@ -1,19 +1,18 @@
 package io.ridgeline.console;
 
-import io.quarkus.vertx.http.ManagementInterface;
+import com.google.common.base.Suppliers;
 import io.ridgeline.client.ErrorCode;
+import io.ridgeline.front.ClientPool;
+import io.ridgeline.runtime.node.Front;
 import io.ridgeline.runtime.node.Node;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
-import jakarta.enterprise.event.Observes;
-import jakarta.inject.Provider;
-import jakarta.inject.Singleton;
+import java.util.function.Supplier;
 
 /// Adds the console to the management port. Everything else is created by its first request.
-@Singleton
-final class ConsoleRoutes {
+public final class ConsoleFront implements Front {
     private static final String PATH = "/console/";
 
     /// Allows only the page's own files. Only the templates of lit-html can become markup.
@@ -23,18 +22,33 @@ final class ConsoleRoutes {
                     + " require-trusted-types-for 'script'; trusted-types lit-html";
 
     private final Node node;
-    private final Provider<ConsoleApi> api;
+    private final ClientPool clients;
+    private final Supplier<ConsoleApi> api;
 
-    ConsoleRoutes(Node node, Provider<ConsoleApi> api) {
-        this.node = node;
-        this.api = api;
+    /// Called by [java.util.ServiceLoader].
+    public static final class Provider implements Front.Provider {
+        @Override
+        public Front create(Dependencies node) {
+            return new ConsoleFront(node);
+        }
     }
 
-    void register(@Observes ManagementInterface management) {
+    private ConsoleFront(Dependencies dependencies) {
+        node = dependencies.node();
+        clients = new ClientPool(node, dependencies.certificates(), dependencies.vertx());
+        api = Suppliers.memoize(() -> new ConsoleApi(node, dependencies.access(), clients));
+    }
+
+    @Override
+    public void close() {
+        clients.close();
+    }
+
+    @Override
+    public void addRoutes(Router router) {
         if (!node.configuration().values().console().enabled()) {
             return;
         }
-        Router router = management.router();
         // These routes precede the login of the management port, and pass no request on.
         router.post(PATH + "api/*")
                 .order(Integer.MIN_VALUE)
@@ -53,8 +67,8 @@ final class ConsoleRoutes {
                                 .send(context.response()));
         router.get(PATH + "*")
                 .order(Integer.MIN_VALUE)
-                .blockingHandler(ConsoleRoutes::sendFile, false);
-        router.get("/").handler(ConsoleRoutes::redirect);
+                .blockingHandler(ConsoleFront::sendFile, false);
+        router.get("/").handler(ConsoleFront::redirect);
     }
 
     private static void sendFile(RoutingContext context) {

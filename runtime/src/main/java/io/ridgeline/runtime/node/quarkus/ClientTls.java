@@ -1,4 +1,4 @@
-package io.ridgeline.runtime.node.service;
+package io.ridgeline.runtime.node.quarkus;
 
 import io.grpc.netty.GrpcSslContexts;
 import io.netty.handler.ssl.ClientAuth;
@@ -10,6 +10,7 @@ import io.quarkus.tls.TlsConfigurationRegistry;
 import io.ridgeline.runtime.config.RidgelineConfig;
 import io.ridgeline.runtime.config.TlsProperties;
 import io.ridgeline.runtime.monitoring.SecurityChecks;
+import io.ridgeline.runtime.node.service.Encryption;
 import io.ridgeline.runtime.thread.NodeThreads;
 import io.ridgeline.spi.config.ConfigurationException;
 import io.vertx.core.Vertx;
@@ -20,7 +21,6 @@ import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
@@ -29,13 +29,12 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The registry serves Quarkus' own servers. The gRPC server of Netty needs a context of its own.
 @Singleton
-final class ClientTls {
+final class ClientTls implements Encryption {
     private static final Logger LOG = Logger.getLogger(ClientTls.class);
 
     private final Vertx vertx;
     private final Event<CertificateUpdatedEvent> updates;
     private final @Nullable TlsConfiguration configuration;
-    private final AtomicBoolean isReloading = new AtomicBoolean();
     private final @Nullable ReloadableSslContext context;
     private volatile List<X509Certificate> certificates = List.of();
 
@@ -49,21 +48,19 @@ final class ClientTls {
         context = configuration == null ? null : new ReloadableSslContext(load(configuration));
     }
 
-    /// {@return the context for new connections; empty if they are not encrypted}
-    Optional<SslContext> context() {
+    @Override
+    public Optional<SslContext> context() {
         return Optional.ofNullable(context);
     }
 
-    /// {@return the certificate that new connections get, and its issuers; none if they are not
-    /// encrypted}
-    List<X509Certificate> certificates() {
+    @Override
+    public List<X509Certificate> certificates() {
         return certificates;
     }
 
-    /// Starts to look for renewed files, unless connections are not encrypted.
-    void startReloading(RidgelineConfig.Tls settings, NodeThreads threads) {
-        // Each event loop builds the server.
-        if (configuration == null || context == null || isReloading.getAndSet(true)) {
+    @Override
+    public void startReloading(RidgelineConfig.Tls settings, NodeThreads threads) {
+        if (configuration == null || context == null) {
             return;
         }
         new CertificateReloader(TlsProperties.files(settings), () -> reload(configuration, context))

@@ -1,4 +1,4 @@
-package io.ridgeline.runtime.node.service;
+package io.ridgeline.runtime.node.quarkus;
 
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.SslContext;
