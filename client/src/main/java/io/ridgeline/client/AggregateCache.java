@@ -4,12 +4,15 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The aggregates that were used last, and a lock for each one that is in use. Thread-safe.
 final class AggregateCache<S> {
     private final int sizeMax;
+    private final IntSupplier restarts;
+    private int seenRestarts;
 
     /// Least recently used first.
     private final Map<Source, KnownAggregate<S>> aggregates = new LinkedHashMap<>(16, 0.75f, true);
@@ -19,11 +22,18 @@ final class AggregateCache<S> {
     /// The lock of a stream, with the number of threads that hold it or wait for it.
     private record StreamLock(ReentrantLock lock, int users) {}
 
-    AggregateCache(int sizeMax) {
+    /// @param restarts counts the times that the client has started afresh
+    AggregateCache(int sizeMax, IntSupplier restarts) {
         this.sizeMax = sizeMax;
+        this.restarts = restarts;
     }
 
     synchronized @Nullable KnownAggregate<S> get(Source stream) {
+        int now = restarts.getAsInt();
+        if (now != seenRestarts) {
+            seenRestarts = now;
+            aggregates.clear();
+        }
         return aggregates.get(stream);
     }
 

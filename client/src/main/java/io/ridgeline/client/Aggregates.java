@@ -45,7 +45,7 @@ public final class Aggregates<S> {
         retries = builder.retries;
         allowsTrimmed = builder.allowsTrimmed;
         refusesPlaceholders = builder.refusesPlaceholders;
-        cache = new AggregateCache<>(builder.cacheSize);
+        cache = new AggregateCache<>(builder.cacheSize, client::restarts);
         // These options decide which streams have a state, so each choice has its own snapshots.
         String format =
                 builder.snapshotFormat
@@ -100,8 +100,8 @@ public final class Aggregates<S> {
         return execute(stream, "", decide);
     }
 
-    /// Runs a command. Events without a time get that of this machine, so that the new state is the
-    /// same as after a read.
+    /// Runs a command. Events without a time get that of the client's
+    /// [clock][RidgelineClient#useClock], so that the new state is the same as after a read.
     ///
     /// @param stream the stream
     /// @param partitionKey the key that it is written with; empty for the stream

@@ -15,9 +15,9 @@ final class AppendedEvents {
 
     private AppendedEvents() {}
 
-    /// Adds events to an append, with the time of this machine for those that have none.
+    /// Adds events to an append, with the time of its client for those that have none.
     static void addTimed(List<EventData> events, Append append) {
-        Instant now = Instant.now();
+        Instant now = append.client().now();
         events.forEach(event ->
                 append.event(event.createdMicros() == null ? event.withCreated(now) : event));
     }

@@ -10,6 +10,8 @@ import io.ridgeline.client.internal.FailureException;
 import io.ridgeline.client.internal.FeedFactory;
 import io.ridgeline.client.internal.GroupCall;
 import io.ridgeline.client.internal.GroupConnector;
+import io.ridgeline.client.internal.Receivers;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -17,6 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
@@ -44,15 +47,25 @@ public final class GroupMember implements AutoCloseable {
     private final GroupBatches batches;
     private final GroupHandler.@Nullable StoredPosition position;
     private final Listener listener;
-    private final GroupConnector connector;
+    private final ConsumeRequest.Join join;
     private final ExecutorService handlers;
     private final Set<Thread> handlerThreads = ConcurrentHashMap.newKeySet();
 
     /// Each handler holds the read lock while it runs.
     private final ReadWriteLock running = new ReentrantReadWriteLock();
 
-    private final CompletableFuture<Boolean> firstAttempt = new CompletableFuture<>();
     private final CompletableFuture<Void> done = new CompletableFuture<>();
+
+    // These two are replaced for a new cluster.
+    private volatile GroupConnector connector;
+    private volatile CompletableFuture<Boolean> firstAttempt = new CompletableFuture<>();
+
+    /// Completes when the thread of the connector ends.
+    private volatile CompletableFuture<Void> disconnected = new CompletableFuture<>();
+
+    /// Whether it has left a cluster that is being replaced. Set under this lock, like the next.
+    private volatile boolean isSuspended;
+
     private volatile boolean isClosing;
     private volatile boolean isConnected;
     private volatile double share;
@@ -66,6 +79,7 @@ public final class GroupMember implements AutoCloseable {
             GroupHandler.@Nullable StoredPosition position,
             @Nullable Listener listener) {
         this.feeds = feeds;
+        this.join = join;
         this.group = join.getGroup();
         this.batches = batches;
         this.position = position;
@@ -89,6 +103,7 @@ public final class GroupMember implements AutoCloseable {
 
     /// Blocks for the first attempt to join.
     void start() {
+        feeds.receivers().add(new Restart(), done);
         thread(this::run, "").start();
         try {
             RidgelineException.await(firstAttempt, RidgelineClient.INTERRUPTED);
@@ -109,6 +124,14 @@ public final class GroupMember implements AutoCloseable {
         }
         isConnected = false;
         share = 0;
+        boolean joinsAgain = isSuspended && failure == null;
+        disconnected.complete(null);
+        if (!joinsAgain) {
+            end(failure);
+        }
+    }
+
+    private void end(@Nullable Throwable failure) {
         handlers.shutdown();
         if (failure == null || (isClosing && failure instanceof RidgelineException)) {
             done.complete(null);
@@ -160,7 +183,9 @@ public final class GroupMember implements AutoCloseable {
     /// the group, and no attempt is counted.
     @Override
     public void close() {
-        isClosing = true;
+        synchronized (this) {
+            isClosing = true;
+        }
         if (handlerThreads.contains(Thread.currentThread())) {
             thread(this::leave, "-closing").start();
         } else {
@@ -206,7 +231,7 @@ public final class GroupMember implements AutoCloseable {
     }
 
     private boolean goesOn(GroupCall call) {
-        return !isClosing && call.isOpen();
+        return !isClosing && !isSuspended && call.isOpen();
     }
 
     private void handle(GroupCall call, GroupBatches.Batch batch) {
@@ -270,6 +295,43 @@ public final class GroupMember implements AutoCloseable {
             throw new IllegalStateException("cannot read the stored position: " + e, e);
         }
         call.send(answer);
+    }
+
+    /// Joins a new cluster like a new member, which creates its group.
+    private final class Restart implements Receivers.Receiver {
+        @Override
+        public void leaveCluster(Duration timeout) throws InterruptedException, TimeoutException {
+            synchronized (GroupMember.this) {
+                isSuspended = true;
+            }
+            if (!running.writeLock().tryLock(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
+                isSuspended = false;
+                throw new TimeoutException("a handler of group " + group);
+            }
+            running.writeLock().unlock();
+            connector.leave();
+            disconnected.join();
+        }
+
+        @Override
+        public void joinCluster(boolean isNew) {
+            synchronized (GroupMember.this) {
+                if (!isSuspended) {
+                    return;
+                }
+                isSuspended = false;
+                if (isClosing) {
+                    end(null);
+                    return;
+                }
+                connector = new GroupConnector(feeds, join, new Messages());
+                firstAttempt = new CompletableFuture<>();
+                disconnected = new CompletableFuture<>();
+            }
+            thread(GroupMember.this::run, "").start();
+            RidgelineException.await(
+                    CompletableFuture.anyOf(firstAttempt, done), RidgelineClient.INTERRUPTED);
+        }
     }
 
     private final class Messages implements GroupConnector.Member {

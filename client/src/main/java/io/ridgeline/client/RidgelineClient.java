@@ -33,6 +33,7 @@ import io.ridgeline.client.internal.NodeSelector;
 import io.ridgeline.client.internal.Nodes;
 import io.ridgeline.client.internal.Observers;
 import io.ridgeline.client.internal.OpenCalls;
+import io.ridgeline.client.internal.Receivers;
 import io.ridgeline.client.internal.ServerAddress;
 import io.ridgeline.client.internal.SessionPosition;
 import io.ridgeline.client.internal.StreamLister;
@@ -44,14 +45,18 @@ import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -127,6 +132,8 @@ public final class RidgelineClient implements AutoCloseable {
     private final AppendDispatcher dispatcher;
     private final AppendQueue appends;
     private final Operations operations;
+    private final AtomicInteger restarts = new AtomicInteger();
+    private volatile InstantSource clock = InstantSource.system();
 
     private RidgelineClient(List<String> servers, ClusterIdentity cluster, ClientOptions options) {
         this.cluster = cluster;
@@ -140,7 +147,8 @@ public final class RidgelineClient implements AutoCloseable {
         this.unaryCalls = new UnaryCalls(loop, nodes, options);
         this.refresher = new ClusterMapRefresher(loop, nodes, unaryCalls);
         SessionPosition session = new SessionPosition(cluster, refresher::notePartition);
-        this.feeds = new FeedFactory(nodes, options, unaryCalls, refresher, session);
+        this.feeds =
+                new FeedFactory(nodes, options, unaryCalls, refresher, session, new Receivers());
         this.lookup = new EventLookup(loop, unaryCalls, nodes, refresher, options, session);
         InFlightLimit limit =
                 new InFlightLimit(options.inFlightBytesMax(), options.inFlightCountMax());
@@ -486,6 +494,67 @@ public final class RidgelineClient implements AutoCloseable {
     /// `io.ridgeline.client.micrometer.ClientMetrics` has one for Micrometer.
     public void observe(ClientObserver observer) {
         options.observers().add(observer);
+    }
+
+    /// Sets the clock by which aggregates and decisions date events that have no time. By default,
+    /// it is that of the system. Timeouts do not depend on it.
+    public void useClock(InstantSource source) {
+        clock = Objects.requireNonNull(source, "source");
+    }
+
+    /// Moves this client to a new cluster at the same addresses, such as the empty store of the
+    /// next test. Without it, a client refuses every cluster but its first one.
+    ///
+    /// It stops all handlers, waits for the running ones, and runs the action. Then it fails the
+    /// appends in flight, and forgets the events that it has seen and the states that its
+    /// [Aggregates] have cached. Subscriptions begin again at the first event. Members of groups
+    /// join again, and create their groups as they did at first. Blocks until then. Do not call it
+    /// from a handler, or from two threads at once.
+    ///
+    /// @param replaceCluster ends the old cluster, and starts the new one
+    /// @throws IllegalStateException if a handler does not end within the client's timeout; the
+    ///   action has not run then, and subscriptions that were stopped have failed
+    /// @throws RidgelineException if the new cluster does not answer, or refuses a member
+    public void startAfresh(Runnable replaceCluster) {
+        boolean isNew = false;
+        try {
+            feeds.receivers().leaveCluster(options.timeout());
+            replaceCluster.run();
+            await(CompletableFuture.runAsync(this::forgetCluster, group.next()));
+            isNew = true;
+            ClusterMap unused = await(refresher.fetch());
+        } catch (TimeoutException e) {
+            throw new IllegalStateException(
+                    "%s has not ended within %d ms, and could write to the new cluster"
+                            .formatted(e.getMessage(), options.timeout().toMillis()),
+                    e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw RidgelineException.of(INTERRUPTED);
+        } finally {
+            feeds.receivers().joinCluster(isNew);
+        }
+    }
+
+    private void forgetCluster() {
+        dispatcher.failAll("the cluster was replaced");
+        cluster.forget();
+        feeds.session().clear();
+        refresher.reset();
+        restarts.incrementAndGet();
+    }
+
+    /// {@return whether it was closed}
+    public boolean isClosed() {
+        return nodes.isClosed();
+    }
+
+    int restarts() {
+        return restarts.get();
+    }
+
+    Instant now() {
+        return clock.instant();
     }
 
     /// {@return the number of appends that are queued or unanswered}

@@ -229,6 +229,23 @@ public final class SubscriptionBuilder {
     /// @throws RidgelineException if the end of the stream, at which it should start, cannot be
     ///   found
     public Subscription start(EventHandler handler) {
+        SubscriptionBuilder again = copyFromStart();
+        return Subscription.of(run(handler), () -> again.run(handler), feeds.receivers());
+    }
+
+    /// {@return a builder with the same settings, which begins at the first event}
+    private SubscriptionBuilder copyFromStart() {
+        SubscriptionBuilder copy = new SubscriptionBuilder(feeds, source);
+        copy.filter.mergeFrom(filter.build());
+        copy.name = name;
+        copy.ordered = ordered;
+        copy.checkpointEvents = checkpointEvents;
+        copy.limit = limit;
+        copy.executor = executor;
+        return copy;
+    }
+
+    private SubscriptionRun run(EventHandler handler) {
         boolean complete = filter.build().equals(Filter.getDefaultInstance());
         Long next = after == null ? from : null;
         @Nullable Position begin = after == null ? Position.START : after;
@@ -260,8 +277,8 @@ public final class SubscriptionBuilder {
                     }
                 };
         Feed feed = feeds.open(cursor, requests, true);
-        Subscription subscription =
-                new Subscription(
+        SubscriptionRun subscription =
+                new SubscriptionRun(
                         feed,
                         cursor,
                         kindOfStart(next),
@@ -305,16 +322,16 @@ public final class SubscriptionBuilder {
     }
 
     /// @param next the first version, offset or sequence, if the subscription starts at one
-    private Subscription.Start kindOfStart(@Nullable Long next) {
+    private SubscriptionRun.Start kindOfStart(@Nullable Long next) {
         boolean isZero = next != null && next == 0;
         if (atEnd || hasOrderStart()) {
             return isZero
-                    ? Subscription.Start.END_OF_EMPTY_STREAM
-                    : Subscription.Start.NUMBER_OR_END;
+                    ? SubscriptionRun.Start.END_OF_EMPTY_STREAM
+                    : SubscriptionRun.Start.NUMBER_OR_END;
         }
         return next == null || isZero
-                ? Subscription.Start.POSITION
-                : Subscription.Start.NUMBER_OR_END;
+                ? SubscriptionRun.Start.POSITION
+                : SubscriptionRun.Start.NUMBER_OR_END;
     }
 
     private long endOfStream() {

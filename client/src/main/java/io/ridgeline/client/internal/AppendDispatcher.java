@@ -83,17 +83,20 @@ public final class AppendDispatcher {
         }
         closed = true;
         loop.execute(() -> {
-            Failure failure =
-                    Failure.of(
-                            ErrorCode.CANCELLED, Outcome.NOTHING_HAPPENED, "the client was closed");
-            List<PendingAppend> all = new ArrayList<>();
-            forEachLive(all::add);
-            for (PendingAppend pending : all) {
-                pending.maybeDone |= pending.sentNanos != 0;
-                settle(pending, failure);
-            }
+            failAll("the client was closed");
             lanes.values().forEach(AppendPipeline::close);
         });
+    }
+
+    /// Fails the appends in flight. Called on the event loop.
+    public void failAll(String reason) {
+        Failure failure = Failure.of(ErrorCode.CANCELLED, Outcome.NOTHING_HAPPENED, reason);
+        List<PendingAppend> all = new ArrayList<>();
+        forEachLive(all::add);
+        for (PendingAppend pending : all) {
+            pending.maybeDone |= pending.sentNanos != 0;
+            settle(pending, failure);
+        }
     }
 
     /// Takes over the submitted appends.

@@ -26,11 +26,17 @@ public final class ClusterIdentity {
     private static final Metadata.Key<String> HEADER =
             Metadata.Key.of("ridgeline-cluster-id", Metadata.ASCII_STRING_MARSHALLER);
 
-    private final AtomicReference<@Nullable UUID> id = new AtomicReference<>();
+    /// A call keeps the reference with which it began, so its answer cannot undo [#forget].
+    private volatile AtomicReference<@Nullable UUID> current = new AtomicReference<>();
 
     /// {@return the id of the cluster; null before the first answer}
     public @Nullable UUID id() {
-        return id.get();
+        return current.get();
+    }
+
+    /// Accepts the cluster of the next server that answers.
+    public void forget() {
+        current = new AtomicReference<>();
     }
 
     /// {@return an interceptor that names the cluster in all calls, and checks it in all answers}
@@ -41,12 +47,20 @@ public final class ClusterIdentity {
             @Override
             public <Q, R> ClientCall<Q, R> interceptCall(
                     MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
-                return new NamedCall<>(next.newCall(method, options), onWrongCluster);
+                AtomicReference<@Nullable UUID> id = current;
+                return new NamedCall<>(
+                        next.newCall(method, options),
+                        id,
+                        () -> {
+                            if (id.equals(current)) {
+                                onWrongCluster.run();
+                            }
+                        });
             }
         };
     }
 
-    private boolean isOurs(String found) {
+    private static boolean isOurs(AtomicReference<@Nullable UUID> id, String found) {
         UUID there;
         try {
             there = UUID.fromString(found);
@@ -56,11 +70,16 @@ public final class ClusterIdentity {
         return id.compareAndSet(null, there) || there.equals(id.get());
     }
 
-    private final class NamedCall<Q, R> extends SimpleForwardingClientCall<Q, R> {
+    private static final class NamedCall<Q, R> extends SimpleForwardingClientCall<Q, R> {
+        private final AtomicReference<@Nullable UUID> id;
         private final Runnable onWrongCluster;
 
-        NamedCall(ClientCall<Q, R> call, Runnable onWrongCluster) {
+        NamedCall(
+                ClientCall<Q, R> call,
+                AtomicReference<@Nullable UUID> id,
+                Runnable onWrongCluster) {
             super(call);
+            this.id = id;
             this.onWrongCluster = onWrongCluster;
         }
 
@@ -70,34 +89,39 @@ public final class ClusterIdentity {
             if (known != null) {
                 headers.put(HEADER, known.toString());
             }
-            super.start(new CheckedAnswers<>(this, listener, onWrongCluster), headers);
+            super.start(new CheckedAnswers<>(this, listener, id, onWrongCluster), headers);
         }
     }
 
-    private final class CheckedAnswers<R>
+    private static final class CheckedAnswers<R>
             extends ForwardingClientCallListener.SimpleForwardingClientCallListener<R> {
         private final ClientCall<?, R> call;
+        private final AtomicReference<@Nullable UUID> id;
         private final Runnable onWrongCluster;
         private boolean refused;
 
         CheckedAnswers(
-                ClientCall<?, R> call, ClientCall.Listener<R> listener, Runnable onWrongCluster) {
+                ClientCall<?, R> call,
+                ClientCall.Listener<R> listener,
+                AtomicReference<@Nullable UUID> id,
+                Runnable onWrongCluster) {
             super(listener);
             this.call = call;
+            this.id = id;
             this.onWrongCluster = onWrongCluster;
         }
 
         @Override
         public void onHeaders(Metadata headers) {
             String found = headers.get(HEADER);
-            if (found == null || isOurs(found)) {
+            if (found == null || isOurs(id, found)) {
                 super.onHeaders(headers);
                 return;
             }
             refused = true;
             call.cancel("the server belongs to another cluster", null);
             onWrongCluster.run();
-            StatusRuntimeException refusal = refusal(found);
+            StatusRuntimeException refusal = refusal(id.get(), found);
             Metadata trailers = refusal.getTrailers();
             super.onClose(refusal.getStatus(), trailers == null ? new Metadata() : trailers);
         }
@@ -129,7 +153,7 @@ public final class ClusterIdentity {
         }
     }
 
-    private StatusRuntimeException refusal(String found) {
+    private static StatusRuntimeException refusal(@Nullable UUID own, String found) {
         return StatusProto.toStatusRuntimeException(
                 com.google.rpc.Status.newBuilder()
                         .setCode(Code.FAILED_PRECONDITION_VALUE)
@@ -137,7 +161,7 @@ public final class ClusterIdentity {
                                 "the server belongs to cluster "
                                         + found
                                         + ", this client to cluster "
-                                        + id.get())
+                                        + own)
                         .addDetails(
                                 Any.pack(
                                         ErrorInfo.newBuilder()

@@ -129,6 +129,14 @@ public final class ClusterMapRefresher implements AutoCloseable {
                 failure -> loop.execute(() -> onEnd.accept(failure)));
     }
 
+    /// Forgets the map and the state of the nodes.
+    public synchronized void reset() {
+        nodes.reset();
+        latest = CompletableFuture.completedFuture(ClusterMap.UNKNOWN);
+        slots = ClusterMap.UNKNOWN;
+        hasAskedForSlots = false;
+    }
+
     /// Fails the request that is under way, and sends no more.
     @Override
     public synchronized void close() {

@@ -15,7 +15,8 @@ public record FeedFactory(
         ClientOptions options,
         UnaryCalls unaryCalls,
         ClusterMapRefresher refresher,
-        SessionPosition session) {
+        SessionPosition session,
+        Receivers receivers) {
 
     /// {@return the messages of a read or subscription}
     ///

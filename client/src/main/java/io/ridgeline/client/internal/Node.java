@@ -66,6 +66,15 @@ public final class Node {
         isSilent = false;
     }
 
+    /// Forgets all problems, and connects anew for the next call.
+    void reset() {
+        answered();
+        isOfAnotherCluster = false;
+        isSilent = false;
+        isShunned = false;
+        channel.enterIdle();
+    }
+
     /// Asks the [NodeSurvey] to check on the node.
     void suspect() {
         isSuspected.set(true);

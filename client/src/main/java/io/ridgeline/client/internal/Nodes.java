@@ -241,7 +241,15 @@ public final class Nodes {
         return String.join("; ", nodes.stream().map(Node::problem).toList());
     }
 
-    boolean isClosed() {
+    /// Forgets everything about the cluster, except its addresses.
+    void reset() {
+        update(current -> ClusterMap.UNKNOWN);
+        namedPartitions.clear();
+        partitionBackoff.clear();
+        nodes.forEach(Node::reset);
+    }
+
+    public boolean isClosed() {
         return closed;
     }
 

@@ -37,6 +37,10 @@ final class PartitionBackoff {
                 : Math.max(left, left(new Key(node, true, partition), nowNanos));
     }
 
+    void clear() {
+        untilNanos.clear();
+    }
+
     private long left(Key key, long nowNanos) {
         return Math.max(0, untilNanos.getOrDefault(key, nowNanos) - nowNanos);
     }

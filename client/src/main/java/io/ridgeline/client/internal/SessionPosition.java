@@ -170,6 +170,12 @@ public final class SessionPosition {
                                 : asked);
     }
 
+    /// Forgets all events.
+    public void clear() {
+        marks.clear();
+        ordinal.set(0);
+    }
+
     /// Forgets a partition whose history does not contain the noted event any more, because an
     /// operator repaired it as a last resort, or restored an older copy.
     ///
