@@ -55,6 +55,7 @@
     <module>fronts/kurrentdb</module>
     <module>fronts/http</module>
     <module>server</module>
+    <module>embedded</module>
     <module>benchmarks</module>
     <module>integration-tests</module>
   </modules>
@@ -62,9 +63,15 @@
   <properties>
     <!-- The public address of this repository, for the POMs that users see. Replace the example before the first release. -->
     <repository.url>https://git.example.org/ridgeline/ridgeline</repository.url>
+    <!-- False in the modules that adapters/build publishes. It builds others for the node in the test kit. -->
+    <isInternal>true</isInternal>
     <!-- What skips tests skips the integration tests, too. -->
     <skipTests>false</skipTests>
     <skipITs>${skipTests}</skipITs>
+    <!-- Whether the integration tests run all their nodes as processes, instead of in their own JVM. -->
+    <it.processes>false</it.processes>
+    <!-- The start-up caches pay off only for the many processes of -Pci and -Plong. -->
+    <skipCaches>true</skipCaches>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-01T00:00:00Z</project.build.outputTimestamp>
     <!-- The commit that the programs show. "git archive" fills it in. In a clone, the profile "git" of cli and runtime replaces it.
@@ -475,7 +482,7 @@
             </execution>
           </executions>
         </plugin>
-        <!-- The tests start hundreds of processes, each of which needs half the time with the caches of the JVM. -->
+        <!-- A process of the tests needs half the time with the caches of the JVM. -->
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
@@ -487,7 +494,7 @@
                 <goal>exec</goal>
               </goals>
               <configuration>
-                <skip>${skipITs}</skip>
+                <skip>${skipCaches}</skip>
                 <executable>${maven.multiModuleProjectDirectory}/ridgeline</executable>
                 <commandlineArgs>--version</commandlineArgs>
                 <environmentVariables>
@@ -673,9 +680,13 @@
       <id>ci</id>
       <properties>
         <test.excluded>long</test.excluded>
+        <skipCaches>${skipITs}</skipCaches>
       </properties>
+      <modules>
+        <module>dist</module>
+      </modules>
     </profile>
-    <!-- All tests, with the optimizing compiler and without a time limit. -->
+    <!-- All tests, on processes, with the optimizing compiler and without a time limit. -->
     <profile>
       <id>long</id>
       <properties>
@@ -683,7 +694,12 @@
         <test.timeout>7d</test.timeout>
         <test.jit/>
         <test.processes/>
+        <it.processes>true</it.processes>
+        <skipCaches>${skipITs}</skipCaches>
       </properties>
+      <modules>
+        <module>dist</module>
+      </modules>
     </profile>
     <!-- A test that -Dit.test names runs whatever its tag. Nothing else changes, so that a failure of the whole build can be repeated. -->
     <profile>
@@ -709,14 +725,9 @@
         <test.excluded.unit/>
       </properties>
     </profile>
-    <!-- Creates the release that users download. -Dquick leaves it out, unless -Pdist is given, too. -->
+    <!-- Creates the release that users download. -Pci and -Plong do so, too. -->
     <profile>
       <id>dist</id>
-      <activation>
-        <property>
-          <name>!quick</name>
-        </property>
-      </activation>
       <modules>
         <module>dist</module>
       </modules>
@@ -761,6 +772,15 @@
     <!-- Gives the modules that users build against the form in which they are published; adapters/build activates it. -->
     <profile>
       <id>libraries</id>
+      <properties>
+        <maven.install.skip>${isInternal}</maven.install.skip>
+        <maven.deploy.skip>${isInternal}</maven.deploy.skip>
+        <maven.source.skip>${isInternal}</maven.source.skip>
+        <maven.javadoc.skip>${isInternal}</maven.javadoc.skip>
+        <flatten.skip>${isInternal}</flatten.skip>
+        <gpg.skip>${isInternal}</gpg.skip>
+        <skipPublishing>${isInternal}</skipPublishing>
+      </properties>
       <build>
         <plugins>
           <!-- A published POM has no parent and no test dependencies, which name modules that are not published. -->

@@ -14,6 +14,7 @@
   <description>Adapters for application frameworks</description>
 
   <modules>
+    <module>testkit</module>
     <module>support</module>
     <module>spring-boot-starter</module>
     <module>axon4</module>
@@ -25,6 +26,7 @@
   </modules>
 
   <properties>
+    <isInternal>false</isInternal>
     <maven.compiler.release>17</maven.compiler.release>
     <maven.compiler.parameters>true</maven.compiler.parameters>
   </properties>
@@ -40,7 +42,12 @@
             <argLine>@{argLine} ${test.jvm} -XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
             <classesDirectory>${project.build.outputDirectory}</classesDirectory>
             <forkedProcessTimeoutInSeconds>900</forkedProcessTimeoutInSeconds>
+            <systemPropertyVariables>
+              <it.processes>${it.processes}</it.processes>
+            </systemPropertyVariables>
             <environmentVariables>
+              <!-- Only CI has created the caches, and a training run would outlast the tests. -->
+              <RIDGELINE_CACHES>off</RIDGELINE_CACHES>
               <PATH>${maven.multiModuleProjectDirectory}${path.separator}${env.PATH}</PATH>
               <RIDGELINE_JAVA_OPTS>${test.processes}</RIDGELINE_JAVA_OPTS>
             </environmentVariables>

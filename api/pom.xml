@@ -13,6 +13,7 @@
   <description>The gRPC API of Ridgeline: protocol buffers and generated classes</description>
 
   <properties>
+    <isInternal>false</isInternal>
     <!-- Clients run on Java 17 and later. -->
     <maven.compiler.release>17</maven.compiler.release>
   </properties>

@@ -13,6 +13,7 @@
   <description>The Java client of Ridgeline</description>
 
   <properties>
+    <isInternal>false</isInternal>
     <!-- Users run on Java 17 and later. -->
     <maven.compiler.release>17</maven.compiler.release>
     <maven.compiler.testRelease>25</maven.compiler.testRelease>

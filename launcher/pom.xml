@@ -13,6 +13,7 @@
   <description>Runs nodes as child processes, for the other libraries of Ridgeline</description>
 
   <properties>
+    <isInternal>false</isInternal>
     <maven.compiler.release>17</maven.compiler.release>
   </properties>
 

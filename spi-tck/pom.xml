@@ -12,6 +12,10 @@
   <name>Ridgeline :: spi-tck</name>
   <description>Contract tests for plugins of Ridgeline</description>
 
+  <properties>
+    <isInternal>false</isInternal>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.ridgeline</groupId>

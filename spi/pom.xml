@@ -13,6 +13,7 @@
   <description>The contracts for plugins of Ridgeline: storage, transport, topology and quorum policy</description>
 
   <properties>
+    <isInternal>false</isInternal>
     <lint.doclint>-Xdoclint:all,-missing</lint.doclint>
   </properties>
 

@@ -31,6 +31,12 @@
       <artifactId>spring-boot-starter-test</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.ridgeline</groupId>
+      <artifactId>ridgeline-testkit</artifactId>
+      <version>0.4.0</version>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

@@ -3,6 +3,8 @@ package com.example.cart;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.ridgeline.testkit.RidgelineTest;
+import io.ridgeline.testkit.TestStore;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
@@ -10,19 +12,33 @@ import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.test.web.servlet.assertj.MockMvcTester;
 import org.springframework.web.context.WebApplicationContext;
 
-/// The whole application, with a node that the starter runs as a process.
-@SpringBootTest(properties = "ridgeline.local.enabled=true")
+/// The whole application on a real node. Each test begins with an empty store.
+@SpringBootTest
+@RidgelineTest
 class ShopTest {
-    @Test
-    void commandsChangeCartsAndTheProjection(@Autowired WebApplicationContext context) {
-        MockMvcTester http = MockMvcTester.from(context);
+    private final MockMvcTester http;
 
+    ShopTest(@Autowired WebApplicationContext context) {
+        http = MockMvcTester.from(context);
+    }
+
+    @Test
+    void commandsChangeCartsAndTheProjection() {
         assertThat(http.post().uri("/carts/7/items/tea")).hasBodyTextEqualTo("{\"items\":1}");
         assertThat(http.post().uri("/carts/8/items/tea")).hasBodyTextEqualTo("{\"items\":1}");
         assertThat(http.post().uri("/carts/7/checkout")).hasStatusOk();
         assertThat(http.post().uri("/carts/7/checkout")).hasStatus(409);
 
         await().atMost(Duration.ofMinutes(1))
-                .untilAsserted(() -> assertThat(http.get().uri("/popular")).hasBodyTextEqualTo("{\"tea\":2}"));
+                .untilAsserted(() -> assertThat(http.get().uri("/popular")).bodyJson().extractingPath("$.tea").isEqualTo(2));
+    }
+
+    @Test
+    void aCartSurvivesACrashOfTheNode(TestStore store) {
+        assertThat(http.post().uri("/carts/8/items/jam")).hasBodyTextEqualTo("{\"items\":1}");
+
+        store.restart(1);
+
+        assertThat(http.post().uri("/carts/8/items/jam")).hasBodyTextEqualTo("{\"items\":2}");
     }
 }

@@ -27,7 +27,10 @@ public interface RidgelineBuildConfig {
         @WithDefault("true")
         boolean enabled();
 
-        /** The ridgeline command. By default, the one on the PATH. */
+        /**
+         * The ridgeline command. By default, the node of the test kit runs if the application has
+         * that dependency, and else the command on the PATH.
+         */
         Optional<Path> command();
 
         /** A folder that keeps the events between runs. By default, they are deleted. */

@@ -1,12 +1,14 @@
 package io.ridgeline.quarkus.deployment;
 
 import io.quarkus.arc.deployment.AdditionalBeanBuildItem;
+import io.quarkus.bootstrap.classloading.QuarkusClassLoader;
 import io.quarkus.deployment.IsDevServicesSupportedByLaunchMode;
 import io.quarkus.deployment.annotations.BuildProducer;
 import io.quarkus.deployment.annotations.BuildStep;
 import io.quarkus.deployment.builditem.DevServicesResultBuildItem;
 import io.quarkus.deployment.builditem.ExtensionSslNativeSupportBuildItem;
 import io.quarkus.deployment.builditem.FeatureBuildItem;
+import io.quarkus.deployment.builditem.LaunchModeBuildItem;
 import io.quarkus.deployment.builditem.nativeimage.RuntimeInitializedClassBuildItem;
 import io.quarkus.deployment.dev.devservices.DevServicesConfig;
 import io.quarkus.deployment.metrics.MetricsCapabilityBuildItem;
@@ -69,16 +71,28 @@ final class RidgelineClientProcessor {
     /// Quarkus keeps the node across live reloads, unless its configuration changes.
     @BuildStep(onlyIf = {IsDevServicesSupportedByLaunchMode.class, DevServicesConfig.Enabled.class})
     void devService(
-            RidgelineBuildConfig config, BuildProducer<DevServicesResultBuildItem> services) {
+            RidgelineBuildConfig config,
+            LaunchModeBuildItem launch,
+            BuildProducer<DevServicesResultBuildItem> services,
+            BuildProducer<AdditionalBeanBuildItem> beans) {
         RidgelineBuildConfig.DevServices settings = config.devservices();
-        if (settings.enabled() && !ConfigUtils.isPropertyNonEmpty(SERVERS)) {
-            services.produce(
-                    DevServicesResultBuildItem.owned()
-                            .feature(FEATURE)
-                            .serviceConfig(settings)
-                            .startable(() -> new RidgelineDevService(settings))
-                            .configProvider(Map.of(SERVERS, RidgelineDevService::getConnectionInfo))
-                            .build());
+        if (!settings.enabled() || ConfigUtils.isPropertyNonEmpty(SERVERS)) {
+            return;
+        }
+        boolean usesTestKit =
+                settings.command().isEmpty()
+                        && QuarkusClassLoader.isClassPresentAtRuntime(RidgelineDevService.TEST_KIT);
+        ClassLoader testKit = usesTestKit ? Thread.currentThread().getContextClassLoader() : null;
+        services.produce(
+                DevServicesResultBuildItem.owned()
+                        .feature(FEATURE)
+                        .serviceConfig(settings)
+                        .startable(() -> new RidgelineDevService(settings, testKit))
+                        .configProvider(Map.of(SERVERS, RidgelineDevService::getConnectionInfo))
+                        .build());
+        if (usesTestKit && launch.isTest()) {
+            beans.produce(
+                    AdditionalBeanBuildItem.unremovableOf("io.ridgeline.testkit.QuarkusTestStore"));
         }
     }
 }

@@ -1,0 +1,108 @@
+package io.ridgeline.testkit;
+
+import io.ridgeline.client.ErrorCode;
+import io.ridgeline.client.GroupStatus;
+import io.ridgeline.client.ParkedStream;
+import io.ridgeline.client.Position;
+import io.ridgeline.client.RidgelineClient;
+import io.ridgeline.client.RidgelineException;
+import io.ridgeline.client.Source;
+import io.ridgeline.testkit.internal.Deadline;
+import java.time.Duration;
+import java.util.List;
+
+/// One wait until all groups are idle. They are idle once each has handled all events, and the
+/// store has not grown meanwhile.
+final class IdleGroups {
+    /// After this time, the wait for one group looks for parked events in all of them.
+    private static final Duration SLICE = Duration.ofMillis(250);
+
+    private final RidgelineClient client;
+    private final Duration timeout;
+    private final Deadline deadline;
+    private String obstacle = "";
+
+    IdleGroups(RidgelineClient client, Duration timeout) {
+        this.client = client;
+        this.timeout = timeout;
+        deadline = new Deadline(timeout);
+    }
+
+    /// @throws AssertionError if the groups cannot become idle, or have not in time
+    void await() {
+        if (!deadline.await(this::areIdle)) {
+            throw new AssertionError(
+                    "the groups are not idle after %d ms: %s"
+                            .formatted(timeout.toMillis(), obstacle));
+        }
+    }
+
+    private boolean areIdle() {
+        Position end = client.end(Source.all());
+        if (!groups().stream().allMatch(this::hasCaughtUp)) {
+            return false;
+        }
+        // A group also catches up by parking an event.
+        for (GroupStatus group : groups()) {
+            if (group.retryingStreams() > 0) {
+                obstacle = "group " + group.name() + " is retrying parked events";
+                return false;
+            }
+        }
+        obstacle = "events are still being appended";
+        return end.equals(client.end(Source.all()));
+    }
+
+    /// @throws AssertionError if one has parked an event
+    private List<GroupStatus> groups() {
+        List<GroupStatus> all = client.groups().list();
+        for (GroupStatus group : all) {
+            if (group.parkedStreams() > 0) {
+                for (ParkedStream parked : client.groups().parked(group.name(), "", 1).streams()) {
+                    throw new AssertionError(
+                            "group %s has parked version %d of stream %s after %d attempts: %s"
+                                    .formatted(
+                                            group.name(),
+                                            parked.version(),
+                                            parked.stream(),
+                                            parked.attempts(),
+                                            parked.error()));
+                }
+            }
+        }
+        return all;
+    }
+
+    private boolean hasCaughtUp(GroupStatus group) {
+        try {
+            client.group(group.name()).await(Position.START, SLICE);
+            return true;
+        } catch (RidgelineException e) {
+            if (e.code() == ErrorCode.GROUP_BLOCKED) {
+                List<GroupStatus> unused = groups();
+                throw new AssertionError(e.getMessage(), e);
+            }
+            // A group may have been deleted since it was listed.
+            if (e.code() != ErrorCode.TIMEOUT && e.code() != ErrorCode.NOT_FOUND) {
+                throw e;
+            }
+            obstacle = describe(group);
+            return false;
+        }
+    }
+
+    private static String describe(GroupStatus group) {
+        String name = "group " + group.name();
+        if (group.memberCount() == 0) {
+            return name + " has events to handle, but no member";
+        } else if (!group.problem().isEmpty()) {
+            return name + " cannot read its events: " + group.problem();
+        } else if (group.failedAttempts() > 0) {
+            return name
+                    + " is behind, and its handler has failed "
+                    + group.failedAttempts()
+                    + " times";
+        }
+        return name + " is still handling events";
+    }
+}
