@@ -10,7 +10,7 @@
 
   <artifactId>ridgeline-integration-tests</artifactId>
   <name>Ridgeline :: integration-tests</name>
-  <description>Real processes, real sockets, real crashes</description>
+  <description>Real nodes, real sockets, real crashes</description>
 
   <properties>
     <!-- Longer runs: ./mvnw -pl integration-tests verify -Plong -Dit.test=KillIT -Dit.kill.rounds=500 -->
@@ -39,20 +39,7 @@
   </properties>
 
   <dependencies>
-    <!-- The tests start these as processes. They are needed for the build order only, not on the class path. -->
-    <dependency>
-      <groupId>io.ridgeline</groupId>
-      <artifactId>ridgeline-dist</artifactId>
-      <version>${project.version}</version>
-      <type>pom</type>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
+    <!-- Some tests start it as a process. It is needed for the build order only, not on the class path. -->
     <dependency>
       <groupId>io.ridgeline</groupId>
       <artifactId>ridgeline-server</artifactId>
@@ -65,6 +52,13 @@
           <artifactId>*</artifactId>
         </exclusion>
       </exclusions>
+    </dependency>
+    <!-- Runs nodes in the JVM of the tests. -->
+    <dependency>
+      <groupId>io.ridgeline</groupId>
+      <artifactId>ridgeline-testkit</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
     </dependency>
     <!-- Tests that walk all commands run them in their own JVM. -->
     <dependency>
@@ -347,6 +341,7 @@
             <it.stability.restarts>${it.stability.restarts}</it.stability.restarts>
             <it.stability.calm>${it.stability.calm}</it.stability.calm>
             <test.processes>${test.processes}</test.processes>
+            <it.processes>${it.processes}</it.processes>
             <it.segment>${it.segment}</it.segment>
             <it.seed>${it.seed}</it.seed>
             <it.executable>${it.executable}</it.executable>
@@ -364,8 +359,21 @@
         <it.kill.rounds>6</it.kill.rounds>
         <it.subscription.readers>40</it.subscription.readers>
       </properties>
-      <!-- For the build order only: the tests of faults run after those of the adapters, which start clusters, too. -->
+      <!-- For the build order only: the tests need the archive, and those of faults run after those of the adapters, which start clusters, too. -->
       <dependencies>
+        <dependency>
+          <groupId>io.ridgeline</groupId>
+          <artifactId>ridgeline-dist</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
         <dependency>
           <groupId>io.ridgeline</groupId>
           <artifactId>ridgeline-spring-boot-starter</artifactId>
@@ -475,6 +483,21 @@
         <it.subscription.readers>100</it.subscription.readers>
         <it.restart.events>1000000</it.restart.events>
       </properties>
+      <dependencies>
+        <dependency>
+          <groupId>io.ridgeline</groupId>
+          <artifactId>ridgeline-dist</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+      </dependencies>
     </profile>
   </profiles>
 </project>

@@ -80,6 +80,19 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>io.ridgeline</groupId>
+      <artifactId>ridgeline-testkit</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.ridgeline</groupId>
+      <artifactId>ridgeline-adapter-support</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.assertj</groupId>
       <artifactId>assertj-core</artifactId>
       <scope>test</scope>
@@ -114,14 +127,27 @@
   </build>
 
   <profiles>
-    <!-- -Dquick runs no tests, and so needs no server. -->
     <profile>
-      <id>tests-with-server</id>
-      <activation>
-        <property>
-          <name>!quick</name>
-        </property>
-      </activation>
+      <id>ci</id>
+      <dependencies>
+        <!-- For the build order only: the Testcontainers test builds an image of it. -->
+        <dependency>
+          <groupId>io.ridgeline</groupId>
+          <artifactId>ridgeline-dist</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
+      <id>long</id>
       <dependencies>
         <!-- For the build order only: the Testcontainers test builds an image of it. -->
         <dependency>

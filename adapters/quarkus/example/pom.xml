@@ -13,7 +13,7 @@
   <description>Seat reservations with Quarkus and Ridgeline</description>
 
   <properties>
-    <it.excluded.tags>native</it.excluded.tags>
+    <it.excluded.tags>native,${test.excluded.it}</it.excluded.tags>
   </properties>
 
   <dependencies>
@@ -55,6 +55,12 @@
     <dependency>
       <groupId>io.quarkus</groupId>
       <artifactId>quarkus-junit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.ridgeline</groupId>
+      <artifactId>ridgeline-testkit</artifactId>
+      <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -9,11 +9,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.TestInstance;
 
 /// Compares this build with every recorded release, and with the generated references.
+@Tag("ci")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ProgramsIT {
     private static final String REGENERATE = "%s is outdated; run compatibility/write-references";

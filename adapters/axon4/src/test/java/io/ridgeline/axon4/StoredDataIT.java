@@ -6,8 +6,8 @@ import static io.ridgeline.axon4.StoredDataWriter.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ridgeline.adapter.local.LocalRidgeline;
 import io.ridgeline.adapter.testing.StoredData;
+import io.ridgeline.adapter.testing.TestNode;
 import io.ridgeline.axon4.StoredDataWriter.Deposited;
 import io.ridgeline.client.RidgelineClient;
 import java.io.IOException;
@@ -34,7 +34,7 @@ class StoredDataIT {
     @ParameterizedTest
     @MethodSource(StoredData.ARCHIVES)
     void eventsSnapshotsAndTokensOfAReleaseStillWork(Path archive) throws IOException {
-        try (LocalRidgeline node = StoredData.open(archive, folder);
+        try (TestNode node = StoredData.open(archive, folder);
                 RidgelineClient client = RidgelineClient.connect(node.servers())) {
             RidgelineEventStorageEngine engine = StoredDataWriter.engine(client);
             assertThat(fields(engine.readEvents("ann").asStream()))

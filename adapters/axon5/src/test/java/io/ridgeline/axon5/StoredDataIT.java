@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.ridgeline.adapter.local.LocalRidgeline;
 import io.ridgeline.adapter.testing.StoredData;
 import io.ridgeline.adapter.testing.TestCluster;
+import io.ridgeline.adapter.testing.TestNode;
 import io.ridgeline.client.RidgelineClient;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -40,7 +40,7 @@ class StoredDataIT {
     @MethodSource(StoredData.ARCHIVES)
     void eventsTagsAndTokensOfAReleaseStillWork(Path archive)
             throws IOException, ClassNotFoundException {
-        try (LocalRidgeline node = StoredData.open(archive, folder);
+        try (TestNode node = StoredData.open(archive, folder);
                 RidgelineClient client = RidgelineClient.connect(node.servers())) {
             RidgelineEventStorageEngine engine = StoredDataWriter.engine(client);
             MessageStream<EventMessage> course =

@@ -2,8 +2,8 @@ package io.ridgeline.pekko;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ridgeline.adapter.local.LocalRidgeline;
 import io.ridgeline.adapter.testing.StoredData;
+import io.ridgeline.adapter.testing.TestNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,7 +26,7 @@ class StoredDataIT {
     @ParameterizedTest
     @MethodSource(StoredData.ARCHIVES)
     void eventsSnapshotsAndOffsetsOfAReleaseStillWork(Path archive) throws IOException {
-        try (LocalRidgeline node = StoredData.open(archive, folder);
+        try (TestNode node = StoredData.open(archive, folder);
                 StoredDataWriter application = new StoredDataWriter(node.servers())) {
             // The brackets enclose the snapshot. A rejected event has used up number 4.
             assertThat(application.ask(StoredDataWriter.Command.GET)).isEqualTo("[ab]cdef@7");

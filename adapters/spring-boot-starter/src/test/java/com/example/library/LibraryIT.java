@@ -3,6 +3,7 @@ package com.example.library;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Qualifier;
@@ -13,6 +14,7 @@ import org.springframework.test.annotation.DirtiesContext;
 
 @SpringBootTest(properties = "ridgeline.local.enabled=true")
 @DirtiesContext
+@Tag("ci")
 class LibraryIT {
     @Test
     void aBookHasOneBorrowerAtATime(@Autowired Loans loans) {

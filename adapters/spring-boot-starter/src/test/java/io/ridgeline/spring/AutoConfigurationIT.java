@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ridgeline.adapter.group.ConsumerGroup;
 import io.ridgeline.adapter.local.LocalRidgeline;
+import io.ridgeline.adapter.testing.TestNode;
 import io.ridgeline.client.Delivery;
 import io.ridgeline.client.EventData;
 import io.ridgeline.client.Position;
@@ -176,7 +177,7 @@ class AutoConfigurationIT {
 
     @Test
     void annotatedMethodsAreMembersWhileTheApplicationRuns() {
-        try (LocalRidgeline node = LocalRidgeline.builder().start();
+        try (TestNode node = TestNode.start(null);
                 RidgelineClient client = RidgelineClient.connect(node.servers())) {
             ApplicationContextRunner connected =
                     runner.withPropertyValues("ridgeline.servers=" + node.servers());

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ridgeline.adapter.group.ConsumerGroup;
-import io.ridgeline.adapter.local.LocalRidgeline;
+import io.ridgeline.adapter.testing.TestNode;
 import io.ridgeline.client.Correlation;
 import io.ridgeline.client.Delivery;
 import io.ridgeline.client.Position;
@@ -38,7 +38,7 @@ import tools.jackson.databind.json.JsonMapper;
 @SuppressWarnings({"UnusedMethod", "UnusedVariable"})
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class TypedEventsIT {
-    private final LocalRidgeline node = LocalRidgeline.builder().start();
+    private final TestNode node = TestNode.start(null);
 
     private final ApplicationContextRunner runner =
             new ApplicationContextRunner()

@@ -102,6 +102,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Encryption, logins and rights, on a node that uses all of them.
+@Tag("ci")
 class AccessIT {
     private static final String CLIENT = "backup";
     private static final String ISSUER = "https://login.example.org";
@@ -315,7 +316,6 @@ class AccessIT {
     }
 
     @Test
-    @Tag("ci")
     void rolesDecideWhatAUserMayCall() {
         AppendRequest append = append(event("roles", "Happened", "{}"));
         ReadStreamRequest read = ReadStreamRequest.newBuilder().setStream("roles").build();
@@ -337,7 +337,6 @@ class AccessIT {
     }
 
     @Test
-    @Tag("ci")
     void onlyOperatorsMayChangePartitions() {
         TransferPartitionRequest transfer =
                 TransferPartitionRequest.newBuilder().setNode("n1").build();
@@ -360,7 +359,6 @@ class AccessIT {
     }
 
     @Test
-    @Tag("ci")
     void aBackupNeedsAccessToAllEventsAndARestoreTheRightToWriteThem() {
         AdminBlockingStub operator = admin(addUser("no-backup", "--role", "operator"));
         AdminBlockingStub backup = admin(addUser("nightly", "--role", "operator,reader"));
@@ -512,7 +510,6 @@ class AccessIT {
     }
 
     @Test
-    @Tag("ci")
     void anotherCertificateIsUsedWithoutARestart() throws IOException {
         Path folder = TestEnvironment.folder(AccessIT.class, "renewed");
         Certificates own = new Certificates(Files.createDirectories(folder.resolve("tls")), "x");
@@ -664,7 +661,6 @@ class AccessIT {
     }
 
     @Test
-    @Tag("ci")
     void theManualShowsALogin() throws IOException {
         Path folder = TestEnvironment.folder(AccessIT.class, "manual");
         Files.createSymbolicLink(folder.resolve("ridgeline"), TestEnvironment.script());
@@ -687,7 +683,6 @@ class AccessIT {
     }
 
     @Test
-    @Tag("ci")
     void theCommandLineExplainsWhatIsMissing() {
         Cli cli = new Cli(FOLDER, node.port());
         String ca = certificates.authority().toString();

@@ -61,6 +61,7 @@ import io.ridgeline.it.process.Cli;
 import io.ridgeline.it.process.Command;
 import io.ridgeline.it.process.Node;
 import io.ridgeline.it.process.Outcome;
+import io.ridgeline.it.process.Processes;
 import io.ridgeline.it.process.TestEnvironment;
 import io.ridgeline.it.wire.Http;
 import io.ridgeline.it.wire.KurrentDbCalls;
@@ -96,13 +97,12 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Every gRPC method and HTTP route against every role, with and without a limit to streams. The
 /// methods are those that the node lists by reflection, so a new one fails until it has a row here.
 /// `ManagementRoutesTest` does the same for routes.
-@Tag("ci")
+@Processes
 class AccessMatrixIT {
     private static final String OWN = "own-";
     private static final String FOREIGN = "foreign-1";

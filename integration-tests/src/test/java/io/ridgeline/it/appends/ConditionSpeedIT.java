@@ -12,6 +12,7 @@ import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.RidgelineException;
 import io.ridgeline.it.process.LocalCluster;
 import io.ridgeline.it.process.Node;
+import io.ridgeline.it.process.Processes;
 import io.ridgeline.it.process.TestEnvironment;
 import io.ridgeline.storage.postgres.TestDatabase;
 import java.nio.file.Path;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// Prints the rate of 16 writers in one partition key, with and without conditions by query, in
 /// alternating rounds.
 @Tag("long")
+@Processes
 class ConditionSpeedIT {
     private static final int WRITERS = 16;
     private static final int WARM_UP_ROUNDS = 5;

@@ -83,6 +83,7 @@ class SchemaIT {
     }
 
     @Test
+    @Tag("ci")
     void theExampleRunsAsItsReadmeSays() throws IOException {
         Outcome run =
                 Command.of(

@@ -27,6 +27,7 @@ import io.ridgeline.it.events.GrpcError;
 import io.ridgeline.it.events.Requests;
 import io.ridgeline.it.process.Cli;
 import io.ridgeline.it.process.LocalCluster;
+import io.ridgeline.it.process.Processes;
 import io.ridgeline.it.process.TestEnvironment;
 import io.ridgeline.spi.event.Ordinals;
 import java.nio.file.Path;
@@ -184,7 +185,7 @@ class TransactionIT {
     }
 
     @Test
-    @Tag("ci")
+    @Processes
     void aLockOutlivesItsDriverAndCoordinatorUntilTheDecidingPartitionAnswers() {
         int prepares = nodeOf(0);
         int decides = nodeOf(1);

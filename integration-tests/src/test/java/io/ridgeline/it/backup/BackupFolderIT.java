@@ -10,6 +10,7 @@ import io.ridgeline.it.process.Command;
 import io.ridgeline.it.process.CommandTree;
 import io.ridgeline.it.process.LocalCluster;
 import io.ridgeline.it.process.Outcome;
+import io.ridgeline.it.process.Processes;
 import io.ridgeline.it.process.TestEnvironment;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -89,6 +90,7 @@ class BackupFolderIT {
     }
 
     @Test
+    @Tag("ci")
     void anEncryptedFolderRevealsNothingAndNeedsItsKey() throws IOException {
         good(backup("create", "secret", KEY, key));
         append();
@@ -158,6 +160,7 @@ class BackupFolderIT {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("ci")
     void aTrialRestoreThatIsEndedLeavesNothing(boolean isKilled) throws IOException {
         good(backup("create", "ended", KEY, key));
         Path temporary = Files.createDirectory(folder.resolve("temporary-" + isKilled));
@@ -191,6 +194,7 @@ class BackupFolderIT {
     }
 
     @Test
+    @Processes
     void aNodeRemembersTheLastBackupAfterAKill() {
         JsonNode backup = good(backup("create", "noted"));
         assertThat(backup.get("notifiedNodes").toString()).isEqualTo("[\"n1\"]");

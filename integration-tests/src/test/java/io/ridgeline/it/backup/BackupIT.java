@@ -37,6 +37,7 @@ import io.ridgeline.it.process.Findings;
 import io.ridgeline.it.process.LocalCluster;
 import io.ridgeline.it.process.Node;
 import io.ridgeline.it.process.Outcome;
+import io.ridgeline.it.process.Processes;
 import io.ridgeline.it.process.TestEnvironment;
 import io.ridgeline.spi.event.Ordinals;
 import io.ridgeline.spi.event.Slots;
@@ -222,6 +223,7 @@ class BackupIT {
 
     @Test
     @Order(3)
+    @Processes
     void aBackupUnderLoadAndItsRestoreSurviveKills() throws IOException {
         AppendResult transfer = transfer(client);
         // Several files per partition, so that the kills hit work in progress.

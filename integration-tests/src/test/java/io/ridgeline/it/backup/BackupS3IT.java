@@ -41,6 +41,7 @@ import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.ObjectVersion;
 
 /// Backups in a real S3 server on loopback.
+@Tag("ci")
 class BackupS3IT {
     private static final Duration PATIENCE = Duration.ofMinutes(3);
 
@@ -77,7 +78,6 @@ class BackupS3IT {
     }
 
     @Test
-    @Tag("ci")
     void backupsAreCreatedAndRestoredOverAConnectionThatBreaks() throws IOException {
         String url = "s3://backups/für später/a+b/";
         Set<String> seen = ConcurrentHashMap.newKeySet();

@@ -1,5 +1,6 @@
 package io.ridgeline.it.chaos;
 
+import io.ridgeline.it.process.Processes;
 import io.ridgeline.it.process.TestEnvironment;
 import java.nio.file.Path;
 import java.util.function.BiFunction;
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.Test;
 /// `-Dit.chaos.mixed.seconds=60`; with layout changes: `-Dit.chaos.layout.seconds=60`; with
 /// transactions over several keys: `-Dit.chaos.transfers.seconds=60`; with consumer groups:
 /// `-Dit.chaos.groups.seconds=60`. To repeat a run: `-Dit.seed=`.
-@Tag("ci")
+@Processes
 class ChaosIT {
     @Test
     @Tag("long")

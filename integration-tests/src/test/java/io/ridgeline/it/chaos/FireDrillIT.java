@@ -20,6 +20,7 @@ import io.ridgeline.it.process.Findings;
 import io.ridgeline.it.process.LocalCluster;
 import io.ridgeline.it.process.Node;
 import io.ridgeline.it.process.Outcome;
+import io.ridgeline.it.process.Processes;
 import io.ridgeline.it.process.SegmentFiles;
 import io.ridgeline.it.process.TestEnvironment;
 import io.ridgeline.it.process.TmpfsDisk;
@@ -46,6 +47,7 @@ import org.junit.jupiter.api.Test;
 /// `recover` has announced. `integration-tests/fire-drill` runs it, and prints the commands with
 /// their output.
 @Tag("long")
+@Processes
 class FireDrillIT {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
     private static final String SYSTEM = Integer.toUnsignedString(LayoutStatus.SYSTEM_PARTITION);

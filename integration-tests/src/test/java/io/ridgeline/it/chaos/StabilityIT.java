@@ -10,6 +10,7 @@ import io.ridgeline.it.events.StoredEvents;
 import io.ridgeline.it.load.ClusterLoad;
 import io.ridgeline.it.process.LocalCluster;
 import io.ridgeline.it.process.Node;
+import io.ridgeline.it.process.Processes;
 import io.ridgeline.it.process.TestEnvironment;
 import java.time.Duration;
 import java.time.Instant;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.Test;
 /// there are no more faults, so no partition may change its coordinator and no node may grow.
 /// Longer runs, in seconds: `-Dit.stability.restarts=900 -Dit.stability.calm=900`.
 @Tag("long")
+@Processes
 class StabilityIT {
     private static final int WRITERS = 2;
 

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.ridgeline.it.process.Cli;
 import io.ridgeline.it.process.Command;
 import io.ridgeline.it.process.Outcome;
+import io.ridgeline.it.process.Processes;
 import io.ridgeline.it.process.TestEnvironment;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Runs the mixed benchmark and a very short report on a cluster of `ridgeline dev`.
+@Processes
 class BenchReportIT {
     private static final Duration PATIENCE = Duration.ofMinutes(5);
     private final Path folder = TestEnvironment.folder(BenchReportIT.class, "dev");

@@ -9,6 +9,7 @@ import io.ridgeline.it.process.Command;
 import io.ridgeline.it.process.CommandTree;
 import io.ridgeline.it.process.LocalCluster;
 import io.ridgeline.it.process.Outcome;
+import io.ridgeline.it.process.Processes;
 import io.ridgeline.it.process.TestEnvironment;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -28,7 +29,6 @@ import org.assertj.core.api.SoftAssertions;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import picocli.CommandLine.Model.ArgSpec;
@@ -38,7 +38,7 @@ import picocli.CommandLine.Model.OptionSpec;
 /// Runs every command against files and nodes that it cannot use. Each must name the cause and the
 /// next step, and wait for a node in the same way.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("ci")
+@Processes
 class CommandFailuresIT {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /// Runs `ridgeline dev` and `ridgeline identity` as processes, and checks their JSON output and
 /// exit codes.
+@Tag("ci")
 class DevIT {
     private static final Duration START = Duration.ofSeconds(90);
 

@@ -1,6 +1,7 @@
 package io.ridgeline.it.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ridgeline.it.process.CodeBlock;
 import io.ridgeline.it.process.Command;
@@ -16,10 +17,13 @@ import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Publishes the client and the adapters to a repository in a folder, and builds an application
 /// against it. Both builds run on copies outside the checkout.
@@ -107,15 +111,30 @@ class PublishedLibrariesIT {
         }
     }
 
-    @Test
-    void anApplicationBuildsAndPassesItsTests() throws IOException {
-        Path application = copy(ROOT.resolve("examples/spring-cart"), "spring-cart");
+    /// The application has only the test kit: the checkout is not on its `PATH`.
+    @ParameterizedTest
+    @ValueSource(ints = {25, 17})
+    void anApplicationBuildsAndPassesItsTests(int java) throws IOException {
+        Path application = copy(ROOT.resolve("examples/spring-cart"), "spring-cart-" + java);
+        String thisJava = System.getProperty("java.home");
 
         succeeds(
                 maven().command(application, "mvn", "verify", "-DfailIfNoTests")
-                        .with("PATH", ROOT + ":" + System.getenv("PATH"))
-                        // A training run would write to the folders of this build.
-                        .with("RIDGELINE_CACHES", "off"));
+                        .with("JAVA_HOME", java == 17 ? java17().toString() : thisJava)
+                        .with("JAVA25_HOME", thisJava));
+
+        XmlFile report =
+                XmlFile.read(
+                        application.resolve(
+                                "target/surefire-reports/TEST-com.example.cart.ShopTest.xml"));
+        assertThat(report.texts("//testcase[not(skipped)]/@name")).hasSize(2);
+        assertThat(report.texts("//property[@name='java.specification.version']/@value"))
+                .containsExactly(Integer.toString(java == 17 ? 17 : Runtime.version().feature()));
+        assertThat(report.texts("//property[@name='surefire.test.class.path']/@value"))
+                .singleElement()
+                .asString()
+                .contains("ridgeline-testkit")
+                .doesNotContain("vertx", "smallrye", "quarkus", "ridgeline-engine");
 
         assertThat(names(maven().localRepository().resolve(GROUP)))
                 .containsExactlyInAnyOrder(
@@ -123,7 +142,20 @@ class PublishedLibrariesIT {
                         "ridgeline-client",
                         "ridgeline-launcher",
                         "ridgeline-adapter-support",
-                        "ridgeline-spring-boot-starter");
+                        "ridgeline-spring-boot-starter",
+                        "ridgeline-testkit");
+    }
+
+    /// `.ci/prepare-java17` installs it.
+    private static Path java17() throws IOException {
+        Path runtimes = Path.of("/usr/lib/jvm");
+        assumeTrue(Files.isDirectory(runtimes), "JDK 17 is not installed");
+        return names(runtimes).stream()
+                .filter(name -> name.startsWith("java-17-"))
+                .map(runtimes::resolve)
+                .filter(home -> Files.exists(home.resolve("bin/javac")))
+                .findFirst()
+                .orElseGet(() -> Assumptions.abort("JDK 17 is not installed"));
     }
 
     private static Path repository() {
@@ -137,7 +169,13 @@ class PublishedLibrariesIT {
     /// {@return the artifact ids of the API, the client, the launcher and all adapters}
     private static List<String> libraries() throws IOException {
         List<String> libraries =
-                new ArrayList<>(List.of("ridgeline-api", "ridgeline-client", "ridgeline-launcher"));
+                new ArrayList<>(
+                        List.of(
+                                "ridgeline-spi",
+                                "ridgeline-spi-tck",
+                                "ridgeline-api",
+                                "ridgeline-client",
+                                "ridgeline-launcher"));
         Path adapters = ROOT.resolve("adapters");
         for (String module : XmlFile.read(adapters.resolve("pom.xml")).texts("//module")) {
             if (!module.endsWith("example")) {

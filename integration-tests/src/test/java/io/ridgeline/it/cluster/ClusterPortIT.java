@@ -14,6 +14,7 @@ import io.ridgeline.it.events.StoredEvents;
 import io.ridgeline.it.load.ClusterLoad;
 import io.ridgeline.it.process.LocalCluster;
 import io.ridgeline.it.process.Node;
+import io.ridgeline.it.process.Processes;
 import io.ridgeline.it.process.TestEnvironment;
 import io.ridgeline.transport.libp2p.identity.IdentityKey;
 import io.ridgeline.transport.libp2p.tcp.HostOptions;
@@ -42,7 +43,7 @@ import org.junit.jupiter.api.Test;
 /// attackers are disconnected, and clients notice nothing.
 ///
 /// The tests of the transport plugin cover the exact errors.
-@Tag("ci")
+@Processes
 class ClusterPortIT {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 

@@ -42,6 +42,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 
 /// A cluster with encryption and logins from the folders of `cluster init`, and its users.
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("ci")
 class ClusterSetupIT {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final Path FOLDER = TestEnvironment.folder(ClusterSetupIT.class, "cluster");
@@ -173,7 +174,6 @@ class ClusterSetupIT {
     }
 
     @Test
-    @Tag("ci")
     void statusSuggestsToSpreadCoordinatorsThatAreAllOnOneNode() {
         try (RidgelineClient client = client(1, admin)) {
             Awaitility.await()
@@ -250,7 +250,6 @@ class ClusterSetupIT {
     }
 
     @Test
-    @Tag("ci")
     void aUserInTheFileOfOneNodeIsAFindingUntilItIsRemoved() {
         String token = Cli.addUser(FOLDER, FOLDER.resolve("n2/conf/users.properties"), "stray");
         Awaitility.await()
@@ -275,7 +274,6 @@ class ClusterSetupIT {
     }
 
     @Test
-    @Tag("ci")
     void withoutAMajorityUsersCanBeRemovedButNotAdded() {
         String token = command("user", "add", "thief").out().strip();
         kill(2);

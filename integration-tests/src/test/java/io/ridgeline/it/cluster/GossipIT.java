@@ -11,6 +11,7 @@ import io.ridgeline.it.process.Command;
 import io.ridgeline.it.process.LocalCluster;
 import io.ridgeline.it.process.Node;
 import io.ridgeline.it.process.Outcome;
+import io.ridgeline.it.process.Processes;
 import io.ridgeline.it.process.TestEnvironment;
 import io.ridgeline.spi.tck.FreePorts;
 import java.io.IOException;
@@ -93,6 +94,7 @@ class GossipIT {
     /// Kubernetes would otherwise evict a second node.
     @Test
     @Tag("long")
+    @Processes
     void aNodeThatLostItsIdentityIsNotReady() throws IOException {
         Path folder = TestEnvironment.folder(GossipIT.class, "identity");
         try (LocalCluster cluster = LocalCluster.gossiping(folder, 3)) {
@@ -109,7 +111,7 @@ class GossipIT {
             int port = FreePorts.tcp();
             cluster.launcher(3).options("--management-port", Integer.toString(port));
 
-            Command.Running stranger = cluster.launch(3);
+            Command.Running stranger = cluster.launchProcess(3);
 
             cluster.logOnFailure(() -> {
                 Awaitility.await("the end of the start")
@@ -156,7 +158,7 @@ class GossipIT {
     }
 
     @Test
-    @Tag("ci")
+    @Processes
     void nodesThatAreNotAllowedOrHaveAnotherKeyAreIgnored() {
         Path folder = TestEnvironment.folder(GossipIT.class, "impostors");
         try (LocalCluster cluster = LocalCluster.gossiping(folder, 3)) {
@@ -173,8 +175,8 @@ class GossipIT {
             cluster.launcher(keyless).with(KEY, otherKey.toString());
             cluster.logOnFailure(() -> {
                 List<Command.Running> impostors = new ArrayList<>();
-                impostors.add(cluster.launch(unlisted));
-                impostors.add(cluster.launch(keyless));
+                impostors.add(cluster.launchProcess(unlisted));
+                impostors.add(cluster.launchProcess(keyless));
                 awaitLog(cluster.node(1), "n4=", "is not in " + ALLOW);
                 awaitLog(cluster.node(1), "another cluster key");
                 for (Command.Running each : impostors) {

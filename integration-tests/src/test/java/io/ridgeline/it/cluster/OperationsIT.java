@@ -33,6 +33,7 @@ import io.ridgeline.it.process.Findings;
 import io.ridgeline.it.process.LocalCluster;
 import io.ridgeline.it.process.Node;
 import io.ridgeline.it.process.Outcome;
+import io.ridgeline.it.process.Processes;
 import io.ridgeline.it.process.TestEnvironment;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -164,7 +165,7 @@ class OperationsIT {
     }
 
     @Test
-    @Tag("ci")
+    @Processes
     void aTransferSurvivesTheLossOfTheCoordinator() {
         underLoad(() -> {
             int coordinator = cluster.coordinatorOf(1);

@@ -10,16 +10,16 @@ import io.ridgeline.it.process.Command;
 import io.ridgeline.it.process.FutureVersionNode;
 import io.ridgeline.it.process.LocalCluster;
 import io.ridgeline.it.process.Outcome;
+import io.ridgeline.it.process.Processes;
 import io.ridgeline.it.process.TestEnvironment;
 import java.time.Duration;
 import java.util.List;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Nodes of this release meet one of a much later release, with which they share no protocol
 /// version.
-@Tag("ci")
+@Processes
 class ProtocolVersionIT {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int CURRENT = TestEnvironment.NEWEST_LOG_VERSION;
@@ -95,7 +95,7 @@ class ProtocolVersionIT {
             cluster.numbers().forEach(cluster::terminate);
             try (FutureVersionNode _ = new FutureVersionNode(cluster, 1, LATER_MIN, LATER_MAX);
                     FutureVersionNode _ = new FutureVersionNode(cluster, 2, LATER_MIN, LATER_MIN)) {
-                Command.Running third = cluster.launch(3);
+                Command.Running third = cluster.launchProcess(3);
                 Outcome outcome = third.await(PATIENCE);
                 assertThat(outcome.exit()).as(third.err()).isEqualTo(1);
                 assertThat(outcome.err())

@@ -20,6 +20,7 @@ import io.ridgeline.it.process.LocalCluster;
 import io.ridgeline.it.process.Node;
 import io.ridgeline.it.process.Outcome;
 import io.ridgeline.it.process.PluginTemplate;
+import io.ridgeline.it.process.Processes;
 import io.ridgeline.it.process.TestEnvironment;
 import io.ridgeline.storage.postgres.TestDatabase;
 import java.io.IOException;
@@ -43,7 +44,7 @@ import org.junit.jupiter.api.Test;
 /// Upgrades a cluster of the previous release under load, one node after the other, as
 /// `docs/operating/upgrade.md` describes. Needs a build of that release: `-Dit.previous=DIR`, see
 /// `docs/internals/testing.md`.
-@Tag("ci")
+@Processes
 class UpgradeIT {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int WRITERS = 4;

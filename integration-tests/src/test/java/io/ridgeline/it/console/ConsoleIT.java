@@ -24,6 +24,7 @@ import io.ridgeline.it.process.Certificates;
 import io.ridgeline.it.process.Cli;
 import io.ridgeline.it.process.LocalCluster;
 import io.ridgeline.it.process.Node;
+import io.ridgeline.it.process.Processes;
 import io.ridgeline.it.process.SlowDisk;
 import io.ridgeline.it.process.TestEnvironment;
 import java.io.IOException;
@@ -60,6 +61,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 /// The console in a real browser, by keyboard, on three nodes with TLS and logins. The tests with
 /// faults come last.
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Processes
 class ConsoleIT {
     private static final Path FOLDER = TestEnvironment.folder(ConsoleIT.class, "cluster");
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -242,7 +244,6 @@ class ConsoleIT {
     }
 
     @Test
-    @Tag("ci")
     void everyOperationHasADryRun() {
         Map.ofEntries(
                         Map.entry("transfer", "n2 can take over partition 1"),
@@ -477,7 +478,6 @@ class ConsoleIT {
     }
 
     @Test
-    @Tag("ci")
     void eventsAreErasedAfterADryRunAndAConfirmation() {
         String stream = "patient " + MARKUP;
         client.append(stream)
@@ -537,7 +537,6 @@ class ConsoleIT {
 
     @Test
     @Order(Order.DEFAULT + 1)
-    @Tag("ci")
     void parkedStreamsAreFoundRetriedAndSkipped() {
         Set<String> handled = ConcurrentHashMap.newKeySet();
         AtomicBoolean isFixed = new AtomicBoolean();
@@ -625,7 +624,6 @@ class ConsoleIT {
     }
 
     @Test
-    @Tag("ci")
     void withoutLoginsOtherSitesAndHostNamesAreRefused() {
         Browser browser = browser();
         try (Node open =
@@ -657,7 +655,6 @@ fetch(arguments[0], {method: 'POST', headers: {'X-Ridgeline-Console': 'true'},
     }
 
     @Test
-    @Tag("ci")
     void theConsoleCanBeTurnedOff() {
         try (Node off =
                 Node.on(TestEnvironment.folder(ConsoleIT.class, "off").resolve("data"))
@@ -715,7 +712,6 @@ fetch(arguments[0], {method: 'POST', headers: {'X-Ridgeline-Console': 'true'},
 
     @Test
     @Order(Order.DEFAULT + 3)
-    @Tag("ci")
     void theLiveTailAndTheMapSurviveAKilledNode() {
         Browser browser = enterToken(admin, "events?type=Shipped");
         browser.press("[name=live]");

@@ -13,6 +13,7 @@ import io.ridgeline.it.process.Browser;
 import io.ridgeline.it.process.Cli;
 import io.ridgeline.it.process.Command;
 import io.ridgeline.it.process.LocalCluster;
+import io.ridgeline.it.process.Processes;
 import io.ridgeline.it.process.SlowDisk;
 import io.ridgeline.it.process.TestEnvironment;
 import java.io.IOException;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.Test;
 /// Stages the pictures of the console in the manual, with the events of `examples/shop-events`.
 /// `integration-tests/take-screenshots` runs it and copies them.
 @Tag("long")
+@Processes
 class ScreenshotsIT {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
     private static final int WIDTH = 1360;

@@ -15,12 +15,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The start script creates the ahead-of-time caches of the JVM in a training run.
+@Tag("ci")
 class CachesIT {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
@@ -73,7 +75,7 @@ class CachesIT {
         try {
             // The pipe shows that the run keeps none of the command's streams open.
             String piped = "'%s' --version 2>&1 | cat".formatted(home.resolve("ridgeline"));
-            assertThat(Command.of(folder, "sh", "-c", piped).run(PATIENCE).out())
+            assertThat(byDefault(Command.of(folder, "sh", "-c", piped)).run(PATIENCE).out())
                     .matches("ridgeline \\S+( \\(\\w+\\))?\n");
             await().atMost(PATIENCE).until(() -> Files.exists(folder.resolve("runs")));
             Outcome second = ridgeline("--version").run(PATIENCE);
@@ -116,10 +118,18 @@ class CachesIT {
     }
 
     private Command ridgeline(String... arguments) {
-        return Command.of(
-                folder,
-                Stream.concat(Stream.of(home.resolve("ridgeline").toString()), Stream.of(arguments))
-                        .toArray(String[]::new));
+        return byDefault(
+                Command.of(
+                        folder,
+                        Stream.concat(
+                                        Stream.of(home.resolve("ridgeline").toString()),
+                                        Stream.of(arguments))
+                                .toArray(String[]::new)));
+    }
+
+    /// The commands of other tests create no caches.
+    private static Command byDefault(Command command) {
+        return command.with("RIDGELINE_CACHES", "");
     }
 
     private static long processesIn(Path temporary) {

@@ -9,10 +9,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `mvnw` and `ridgeline` choose the same Java. The JDKs here are scripts that print their folder.
+@Tag("ci")
 class JavaSearchIT {
     @TempDir Path folder;
 
@@ -64,7 +66,6 @@ class JavaSearchIT {
         Outcome outcome =
                 command.with("JAVA_HOME", javaHome)
                         .with("PATH", path + ":" + System.getenv("PATH"))
-                        .with("RIDGELINE_CACHES", "off")
                         .run();
         assertThat(outcome.exit()).as("%s", outcome).isZero();
         return outcome.out();

@@ -20,11 +20,13 @@ import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The archive has all files that its pages and messages refer to. [DocsTest] checks the headings,
 /// and [ReadmeTourIT] runs the tour from the archive.
+@Tag("ci")
 class ArchiveIT {
     /// A path from the root of the archive, but not the end of a longer path or of a URL.
     private static final Pattern CITED =
@@ -88,10 +90,7 @@ class ArchiveIT {
     void bothCommandsWorkThroughALink(@TempDir Path folder) throws IOException {
         for (String command : List.of("ridgeline", "bin/ridgeline")) {
             Path link = Files.createSymbolicLink(folder.resolve("link"), release.resolve(command));
-            Outcome outcome =
-                    Command.of(folder, link.toString(), "--version")
-                            .with("RIDGELINE_CACHES", "off")
-                            .run();
+            Outcome outcome = Command.of(folder, link.toString(), "--version").run();
             assertThat(outcome.out()).as("%s: %s", command, outcome).startsWith("ridgeline ");
             Files.delete(link);
         }

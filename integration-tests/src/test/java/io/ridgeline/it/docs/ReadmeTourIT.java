@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,6 +49,7 @@ class ReadmeTourIT {
     }
 
     @Test
+    @Tag("ci")
     void theTourWorksAsWritten(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path outside)
             throws IOException {
         Path folder = TestEnvironment.unpack(TestEnvironment.release(), outside);
@@ -63,7 +65,6 @@ class ReadmeTourIT {
                                 folder,
                                 TestEnvironment.root().resolve("integration-tests/tour").toString(),
                                 "docs/tour.md")
-                        .with("RIDGELINE_CACHES", "off")
                         .with("RIDGELINE_PORT", Integer.toString(port))
                         .with("RIDGELINE_MANAGEMENT_PORT", Integer.toString(FreePorts.tcp()))
                         .with("RIDGELINE_SERVER", "localhost:" + port)

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.it.process.LocalCluster;
+import io.ridgeline.it.process.Processes;
 import io.ridgeline.it.process.TestEnvironment;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -13,13 +14,12 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Measures how long calls take when a coordinator is killed, and when a cluster starts. The times
 /// are printed for `docs/operating/sick-hosts.md`, but not checked. More rounds:
 /// `-Dit.failover.rounds=20`.
-@Tag("ci")
+@Processes
 class FailoverIT {
     private static final int PARTITIONS = 32;
 

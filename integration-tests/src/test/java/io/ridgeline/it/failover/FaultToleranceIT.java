@@ -12,17 +12,17 @@ import io.ridgeline.it.events.GrpcError;
 import io.ridgeline.it.events.Requests;
 import io.ridgeline.it.process.LocalCluster;
 import io.ridgeline.it.process.Node;
+import io.ridgeline.it.process.Processes;
 import io.ridgeline.it.process.TestEnvironment;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A node that does not answer requests, although other nodes consider it alive.
-@Tag("ci")
+@Processes
 class FaultToleranceIT {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final String STREAM = "stream";

@@ -9,6 +9,7 @@ import io.ridgeline.client.SchemaDefinition;
 import io.ridgeline.client.Source;
 import io.ridgeline.client.Subscription;
 import io.ridgeline.it.process.LocalCluster;
+import io.ridgeline.it.process.Processes;
 import io.ridgeline.it.process.TestEnvironment;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.Test;
 
 /// Every kind of call succeeds while a node is frozen, from a new client and from one that has been
 /// using that node. The clients would wait for an hour, so no timeout comes to their aid.
+@Processes
 class FrozenNodeIT {
     private static final Duration NEVER = Duration.ofHours(1);
     private static final String SEEN = "seen";

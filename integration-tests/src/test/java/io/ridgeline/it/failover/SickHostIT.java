@@ -19,6 +19,7 @@ import io.ridgeline.it.chaos.NetworkProxy;
 import io.ridgeline.it.load.ClusterLoad;
 import io.ridgeline.it.process.Findings;
 import io.ridgeline.it.process.LocalCluster;
+import io.ridgeline.it.process.Processes;
 import io.ridgeline.it.process.SlowDisk;
 import io.ridgeline.it.process.TestEnvironment;
 import java.nio.file.Path;
@@ -31,11 +32,11 @@ import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Makes the coordinator of three nodes sick, or restarts it, while a client writes. Each sickness
 /// has a node of its own, and n3 has the automatic handover turned off.
+@Processes
 class SickHostIT {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
     private static final Duration SLOW_SYNC = Duration.ofMillis(400);
@@ -184,7 +185,6 @@ class SickHostIT {
     }
 
     @Test
-    @Tag("ci")
     void aHostWithLossyLinksHandsOver() {
         coordinateOn(2);
         for (int peer : List.of(1, 3)) {
@@ -199,7 +199,6 @@ class SickHostIT {
     }
 
     @Test
-    @Tag("ci")
     void aNodeHandsOverBeforeItStopsDespiteTheKeyAndIsReadyOnceItIsLevelAndWarm() {
         coordinateOn(3);
 
@@ -217,7 +216,6 @@ class SickHostIT {
     }
 
     @Test
-    @Tag("ci")
     void aKeyLeavesOnlyTheFinding() {
         coordinateOn(3);
         try (SlowDisk _ = new SlowDisk(FOLDER, cluster.node(3), SLOW_SYNC)) {

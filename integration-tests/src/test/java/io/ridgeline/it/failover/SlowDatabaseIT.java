@@ -8,6 +8,7 @@ import io.ridgeline.it.load.ClusterLoad;
 import io.ridgeline.it.process.Findings;
 import io.ridgeline.it.process.LocalCluster;
 import io.ridgeline.it.process.Node;
+import io.ridgeline.it.process.Processes;
 import io.ridgeline.it.process.TestEnvironment;
 import io.ridgeline.storage.postgres.TestDatabase;
 import java.net.URI;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
 /// Three nodes store their data in PostgreSQL, and the coordinator's database answers late. Unlike
 /// a slow disk, that also delays the lookups of the shard.
 @Tag("long")
+@Processes
 class SlowDatabaseIT {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
     private static final Path FOLDER = TestEnvironment.folder(SlowDatabaseIT.class, "cluster");

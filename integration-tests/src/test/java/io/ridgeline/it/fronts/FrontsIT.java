@@ -67,7 +67,7 @@ class FrontsIT {
     private final String admin = Cli.addUser(folder, users, "root", "--role", "admin");
     private final String reader = Cli.addUser(folder, users, "reader", "--role", "reader");
     private final String tenant =
-            Cli.addUser(folder, users, "tenant", "--role", "writer", "--streams", "own-*");
+            Cli.addUser(folder, users, "tenant", "--role", "writer", "--streams", "own-");
     private final Node node =
             Node.on(folder.resolve("data"))
                     .with("ridgeline.partitions", "2")

@@ -7,6 +7,7 @@ import io.grpc.ManagedChannel;
 import io.ridgeline.api.v1.EventStoreGrpc;
 import io.ridgeline.api.v1.GetRoutingRequest;
 import io.ridgeline.it.process.Node;
+import io.ridgeline.it.process.Processes;
 import io.ridgeline.it.process.TestEnvironment;
 import java.io.IOException;
 import java.net.URI;
@@ -23,6 +24,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /// The threads that serve the connections of the two ports.
+@Processes
 class EventLoopsIT {
     private static final int REQUESTS = 100;
 

@@ -12,6 +12,7 @@ import io.restassured.response.Response;
 import io.ridgeline.it.process.Cli;
 import io.ridgeline.it.process.Node;
 import io.ridgeline.it.process.Outcome;
+import io.ridgeline.it.process.Processes;
 import io.ridgeline.it.process.TestEnvironment;
 import io.ridgeline.it.wire.Http;
 import java.io.IOException;
@@ -40,6 +41,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /// The HTTP API of one node without logins.
+@Processes
 class HttpApiIT {
     private static final Path FOLDER = TestEnvironment.folder(HttpApiIT.class, "node");
     private static final String SSE = "Accept: text/event-stream";

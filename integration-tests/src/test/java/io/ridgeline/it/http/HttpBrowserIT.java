@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ridgeline.it.process.Browser;
 import io.ridgeline.it.process.Node;
+import io.ridgeline.it.process.Processes;
 import io.ridgeline.it.process.TestEnvironment;
 import io.ridgeline.it.wire.Http;
 import io.ridgeline.spi.tck.FreePorts;
@@ -13,6 +14,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
 /// Pages in a real browser use the HTTP API of a node without logins.
+@Processes
 class HttpBrowserIT {
     private static final Path FOLDER = TestEnvironment.folder(HttpBrowserIT.class, "node");
     private static final int PORT = FreePorts.tcp();

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.restassured.RestAssured;
 import io.restassured.response.Response;
 import io.ridgeline.it.process.LocalCluster;
+import io.ridgeline.it.process.Processes;
 import io.ridgeline.it.process.TestEnvironment;
 import io.ridgeline.it.wire.Http;
 import java.io.IOException;
@@ -45,6 +46,7 @@ class HttpClusterIT {
 
     /// The paused successor keeps the handover from ending.
     @Test
+    @Processes
     void aStoppingNodeReportsThatItIsNotReadyAndStillServes() {
         try (LocalCluster cluster =
                 LocalCluster.of(TestEnvironment.folder(HttpClusterIT.class, "stop"), 2).start()) {

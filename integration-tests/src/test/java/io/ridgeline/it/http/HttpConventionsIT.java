@@ -33,6 +33,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
@@ -251,6 +252,7 @@ class HttpConventionsIT {
     }
 
     @Test
+    @Tag("ci")
     void theConfigurationInTheManualServesAllNamesAndLargeBodiesBelowASubPath() throws IOException {
         String manual =
                 CodeBlock.of(TestEnvironment.root().resolve("docs/http-api.md"), "nginx")
@@ -272,6 +274,7 @@ class HttpConventionsIT {
     }
 
     @Test
+    @Tag("ci")
     void aHostThatNginxHasReplacedIsNamed() throws IOException {
         int port = FreePorts.tcp();
         try (Command.Running _ = nginx(port, "location / { proxy_pass http://backend_pool; }")) {
@@ -283,6 +286,7 @@ class HttpConventionsIT {
     /// By default, nginx speaks HTTP/1.0 to the node, in which a closed connection ends the body.
     @Test
     @Order(Order.DEFAULT + 1)
+    @Tag("ci")
     void behindNginxAReadIsCompleteOrFails() throws IOException {
         int events = 40_000;
         String part = ("{'type':'T','data':'" + "x".repeat(900) + "'}\n").repeat(1_000);

@@ -25,6 +25,7 @@ import io.ridgeline.it.process.KurrentDbNodeJs;
 import io.ridgeline.it.process.LocalCluster;
 import io.ridgeline.it.process.Node;
 import io.ridgeline.it.process.Outcome;
+import io.ridgeline.it.process.Processes;
 import io.ridgeline.it.process.TestEnvironment;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -40,11 +41,10 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The published clients of KurrentDB with three nodes, one of which is killed.
-@Tag("ci")
+@Processes
 class KurrentDbFailoverIT {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final String OPTIONS =

@@ -68,6 +68,7 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
@@ -79,8 +80,7 @@ class KurrentDbIT {
     private final Path folder = TestEnvironment.folder(KurrentDbIT.class, "node");
 
     /// Has several event loops, like a node on a larger machine.
-    private final Node node =
-            Node.on(folder.resolve("data")).with("quarkus.grpc.server.instances", "3").start();
+    private final Node node = Node.on(folder.resolve("data")).eventLoops(3).start();
 
     private final KurrentDBClient client = connect(node);
     private final RidgelineClient ridgeline = RidgelineClient.connect("127.0.0.1:" + node.port());
@@ -726,6 +726,7 @@ class KurrentDbIT {
     }
 
     @Test
+    @Tag("ci")
     void theNodeJsClientPassesItsChecksAndRunsTheExample() throws IOException {
         Path scripts = KurrentDbNodeJs.install(KurrentDbIT.class);
 

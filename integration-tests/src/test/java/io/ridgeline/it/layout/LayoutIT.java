@@ -22,6 +22,7 @@ import io.ridgeline.it.process.Cli;
 import io.ridgeline.it.process.LocalCluster;
 import io.ridgeline.it.process.Node;
 import io.ridgeline.it.process.Outcome;
+import io.ridgeline.it.process.Processes;
 import io.ridgeline.it.process.TestEnvironment;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -46,6 +47,7 @@ class LayoutIT {
 
     @Test
     @Tag("long")
+    @Processes
     void threeNodesGrowToFiveAndAllFoundersLeave() {
         Path folder = TestEnvironment.folder(LayoutIT.class, "manual");
         try (LocalCluster cluster = LocalCluster.withMembersFile(folder, 7, LayoutIT::configure)) {

@@ -8,6 +8,7 @@ import io.ridgeline.client.Operations;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.it.load.ClusterLoad;
 import io.ridgeline.it.process.LocalCluster;
+import io.ridgeline.it.process.Processes;
 import io.ridgeline.it.process.TestEnvironment;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Test;
 /// rate after each change is printed, too. Each node holds replicas once before the measurement, so
 /// that its code is compiled.
 @Tag("long")
+@Processes
 class LayoutThroughputIT {
     private static final Duration PATIENCE = Duration.ofMinutes(5);
     private static final Duration STEADY = Duration.ofSeconds(10);

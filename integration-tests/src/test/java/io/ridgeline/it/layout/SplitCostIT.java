@@ -6,6 +6,7 @@ import io.ridgeline.client.LayoutChange;
 import io.ridgeline.client.Operations;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.it.process.LocalCluster;
+import io.ridgeline.it.process.Processes;
 import io.ridgeline.it.process.TestEnvironment;
 import io.ridgeline.spi.event.Slots;
 import java.time.Duration;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.Test;
 /// Of two partitions on three nodes, one is split and merged again three times. The other one is
 /// the control.
 @Tag("long")
+@Processes
 class SplitCostIT {
     private static final int WRITERS = 16;
     private static final Duration TURN = Duration.ofSeconds(2);

@@ -33,6 +33,7 @@ import io.ridgeline.it.load.OrderedLoad;
 import io.ridgeline.it.process.Cli;
 import io.ridgeline.it.process.LocalCluster;
 import io.ridgeline.it.process.Node;
+import io.ridgeline.it.process.Processes;
 import io.ridgeline.it.process.TestEnvironment;
 import io.ridgeline.spi.event.Slots;
 import java.nio.file.Path;
@@ -51,7 +52,6 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Splits and merges partitions under load. No write fails, each key keeps its order, and all
@@ -76,7 +76,7 @@ class SplitIT {
     /// 1 ─────────────┘
     /// ```
     @Test
-    @Tag("ci")
+    @Processes
     void subscribersFollowTwoGenerationsAndAMergeWhileNodesAreKilled() {
         Path folder = TestEnvironment.folder(SplitIT.class, "cluster");
         try (NodeDatabase database = new NodeDatabase(folder.resolve("postgres"));

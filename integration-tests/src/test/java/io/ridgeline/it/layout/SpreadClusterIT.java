@@ -19,6 +19,7 @@ import io.ridgeline.it.process.Command;
 import io.ridgeline.it.process.LocalCluster;
 import io.ridgeline.it.process.Node;
 import io.ridgeline.it.process.Outcome;
+import io.ridgeline.it.process.Processes;
 import io.ridgeline.it.process.TestEnvironment;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -39,6 +40,7 @@ import org.junit.jupiter.api.Test;
 
 /// With four nodes and three replicas, no node has a replica of every partition. Clients can still
 /// read all events through any node.
+@Processes
 class SpreadClusterIT {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int STREAMS = 200;

@@ -23,6 +23,7 @@ import io.ridgeline.it.events.GrpcError;
 import io.ridgeline.it.events.Requests;
 import io.ridgeline.it.events.StoredEvents;
 import io.ridgeline.it.process.Node;
+import io.ridgeline.it.process.Processes;
 import io.ridgeline.it.process.TestEnvironment;
 import io.ridgeline.it.wire.RawGrpcCalls;
 import io.ridgeline.it.wire.RawHttp2Connection;
@@ -52,6 +53,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// A node survives invalid input of any kind, with bounded memory, and continues to serve other
 /// clients.
 @org.junit.jupiter.api.Tag("ci")
+@Processes
 class BadInputIT {
     private static final String STORE = "ridgeline.v1.EventStore/";
     private static final long RESIDENT_BYTES_MAX = 800L << 20;

@@ -17,6 +17,7 @@ import io.ridgeline.it.events.Requests;
 import io.ridgeline.it.process.LocalCluster;
 import io.ridgeline.it.process.Node;
 import io.ridgeline.it.process.Outcome;
+import io.ridgeline.it.process.Processes;
 import io.ridgeline.it.process.TestEnvironment;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.Test;
 
 /// The default heap is sufficient for everything that a node's cluster may request.
 @Tag("long")
+@Processes
 class ClusterMemoryIT {
     private static final String TRANSACTION_BYTES = "ridgeline.limits.transaction-bytes";
     private static final int LARGEST = 8 << 20;

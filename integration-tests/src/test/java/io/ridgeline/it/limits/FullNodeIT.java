@@ -49,6 +49,7 @@ import io.ridgeline.it.events.GrpcError;
 import io.ridgeline.it.events.Requests;
 import io.ridgeline.it.process.Cli;
 import io.ridgeline.it.process.Node;
+import io.ridgeline.it.process.Processes;
 import io.ridgeline.it.process.TestEnvironment;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -78,9 +79,9 @@ import org.junit.jupiter.api.function.Executable;
 
 /// Fills the stated limits of one node with the default heap, each with the most expensive
 /// permitted requests. The stored things stay, so that they add up. Each test also runs alone.
-@Tag("ci")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Processes
 class FullNodeIT {
     private static final int MIB = 1 << 20;
     private static final int NAME_BYTES = 512;

@@ -28,6 +28,7 @@ import io.ridgeline.api.v1.SubscribeRequest;
 import io.ridgeline.it.events.GrpcError;
 import io.ridgeline.it.events.Requests;
 import io.ridgeline.it.process.Node;
+import io.ridgeline.it.process.Processes;
 import io.ridgeline.it.process.TestEnvironment;
 import io.ridgeline.it.wire.Http;
 import io.ridgeline.it.wire.KurrentDbCalls;
@@ -56,7 +57,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Named;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.ThrowingConsumer;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -64,7 +64,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// A node with the default heap survives any number of clients, whatever they do, and continues to
 /// serve the others.
-@Tag("ci")
+@Processes
 class MemoryIT {
     private static final String APPEND = "ridgeline.v1.EventStore/Append";
     private static final int MEGABYTE = 1_000_000;

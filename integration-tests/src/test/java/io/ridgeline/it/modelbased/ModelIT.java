@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ridgeline.it.modelbased.step.Operation;
 import io.ridgeline.it.modelbased.step.Step;
+import io.ridgeline.it.process.Processes;
 import io.ridgeline.it.process.TestEnvironment;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,11 +17,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
 /// Runs random operations and faults on real nodes and on a model, and compares the two.
-@Tag("ci")
+@Processes
 class ModelIT {
     /// One for each kind of cluster. Together, they have every operation.
     static final List<Long> FIXED_SEEDS = List.of(0L, 1L, 2L, 3L);

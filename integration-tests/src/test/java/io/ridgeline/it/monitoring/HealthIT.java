@@ -20,6 +20,7 @@ import io.restassured.specification.RequestSpecification;
 import io.ridgeline.it.events.Requests;
 import io.ridgeline.it.process.Command;
 import io.ridgeline.it.process.Node;
+import io.ridgeline.it.process.Processes;
 import io.ridgeline.it.process.TestEnvironment;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -35,6 +36,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Health checks, metrics and reflection of a running node.
+@Processes
 class HealthIT {
     private static Node node;
 

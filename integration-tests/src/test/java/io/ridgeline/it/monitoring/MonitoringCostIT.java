@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.ridgeline.it.load.ClusterLoad;
 import io.ridgeline.it.process.Node;
+import io.ridgeline.it.process.Processes;
 import io.ridgeline.it.process.TestEnvironment;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Test;
 /// neither times appends nor takes samples. Single nodes show the cost most clearly, because they
 /// do the least other work.
 @Tag("long")
+@Processes
 class MonitoringCostIT {
     private static final int WARM_UP_ROUNDS = 15;
     private static final Duration TURN = Duration.ofSeconds(1);

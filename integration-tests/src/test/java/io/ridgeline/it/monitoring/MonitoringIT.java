@@ -25,6 +25,7 @@ import io.ridgeline.it.process.Command;
 import io.ridgeline.it.process.CommandTree;
 import io.ridgeline.it.process.LocalCluster;
 import io.ridgeline.it.process.Outcome;
+import io.ridgeline.it.process.Processes;
 import io.ridgeline.it.process.Prometheus;
 import io.ridgeline.it.process.SlowDisk;
 import io.ridgeline.it.process.TestEnvironment;
@@ -50,11 +51,11 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Causes faults on three nodes, and finds them as an operator would. Each test begins with n1 as
 /// the coordinator of everything.
+@Processes
 class MonitoringIT {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Path FOLDER = TestEnvironment.folder(MonitoringIT.class, "cluster");
@@ -295,7 +296,6 @@ class MonitoringIT {
     }
 
     @Test
-    @Tag("ci")
     void auditRecordsSurviveAKill() {
         eventually(() -> client.operations().changeReplica(0, "n3", ReplicaAction.DRAIN, true));
         client.operations().transfer(0, "n3");
@@ -417,7 +417,6 @@ class MonitoringIT {
     }
 
     @Test
-    @Tag("ci")
     void prometheusHasDataForAllAlertsAndPanels() throws IOException {
         String dashboard =
                 Files.readString(TestEnvironment.root().resolve("deploy/grafana/ridgeline.json"));
@@ -457,7 +456,6 @@ class MonitoringIT {
     }
 
     @Test
-    @Tag("ci")
     void everyAlertHasARunbookWhoseCommandsWork() throws IOException {
         String runbooks =
                 Files.readString(TestEnvironment.root().resolve("docs/operating/runbooks.md"));

@@ -10,6 +10,7 @@ import io.ridgeline.it.process.Cli;
 import io.ridgeline.it.process.Command;
 import io.ridgeline.it.process.Node;
 import io.ridgeline.it.process.Outcome;
+import io.ridgeline.it.process.Processes;
 import io.ridgeline.it.process.TestEnvironment;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -23,12 +24,12 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Starts and stops nodes, and runs the commands that need no node.
+@Processes
 class LifecycleIT {
     private Path folder;
     private Node.Launcher launcher;
@@ -121,7 +122,6 @@ class LifecycleIT {
     }
 
     @Test
-    @Tag("ci")
     void anotherNumberOfPartitionsIsRefused() {
         launcher.with("ridgeline.partitions", "5").start().close();
         Outcome refused =
@@ -218,7 +218,6 @@ class LifecycleIT {
     }
 
     @Test
-    @Tag("ci")
     void sigtermCompletesPendingRequests() {
         try (Node node = launcher.start()) {
             for (int i = 0; i < 50; i++) {
@@ -235,7 +234,6 @@ class LifecycleIT {
 
     /// Early in its start, a process can only be ended by the signal itself.
     @Test
-    @Tag("ci")
     void sigtermDuringTheStartIsNoFailure() throws InterruptedException {
         for (int millis = 200; millis <= 2_000; millis += 200) {
             try (Command.Running starting = launcher.launch()) {
@@ -255,7 +253,6 @@ class LifecycleIT {
     }
 
     @Test
-    @Tag("ci")
     void storageVerifyIsCleanAfterAKillAndFindsDamage() throws IOException {
         Outcome nothing = launcher.verifyStorage();
         assertThat(nothing.exit()).as("%s", nothing).isEqualTo(1);

@@ -8,13 +8,13 @@ import io.ridgeline.it.process.CodeBlock;
 import io.ridgeline.it.process.Command;
 import io.ridgeline.it.process.Node;
 import io.ridgeline.it.process.Outcome;
+import io.ridgeline.it.process.Processes;
 import io.ridgeline.it.process.TestEnvironment;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Follows the README of the plugin template as it is written, from an empty folder to a node that
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 ///
 /// Maven finds the contracts in a new local repository, as after `./mvnw install`. Everything else
 /// comes from the repository of this build, so the test needs no network.
-@Tag("ci")
+@Processes
 class PluginTemplateIT {
     private static final Path ROOT = TestEnvironment.root();
 

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.ridgeline.it.process.Command;
 import io.ridgeline.it.process.Node;
 import io.ridgeline.it.process.Outcome;
+import io.ridgeline.it.process.Processes;
 import io.ridgeline.it.process.TestEnvironment;
 import java.io.File;
 import java.io.IOException;
@@ -21,10 +22,10 @@ import java.util.jar.Manifest;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Compiles a third-party provider against the SPI alone, and installs it by copying its jar.
+@Processes
 class ProviderIT {
     private static final String EVERY_REPLICA =
             """
@@ -141,7 +142,6 @@ class ProviderIT {
     }
 
     @Test
-    @Tag("ci")
     void isNotUsedUnlessItIsSelected() throws IOException {
         install(2);
         try (Node node = launcher().start()) {
@@ -150,7 +150,6 @@ class ProviderIT {
     }
 
     @Test
-    @Tag("ci")
     void ofAnotherMajorVersionIsRefusedByName() throws IOException {
         install(99);
         Outcome refused = launcher().startExpectingFailure();
@@ -160,7 +159,6 @@ class ProviderIT {
     }
 
     @Test
-    @Tag("ci")
     void thatDoesNotExistIsRefusedWithTheAvailableOnes() throws IOException {
         install(2);
         Outcome refused =
@@ -171,7 +169,6 @@ class ProviderIT {
     }
 
     @Test
-    @Tag("ci")
     void withAMisspelledKeyIsRefusedWithTheNearestKey() throws IOException {
         install(2);
         Outcome refused =
@@ -186,7 +183,6 @@ class ProviderIT {
     }
 
     @Test
-    @Tag("ci")
     void whoseStartHangsEndsTheNode() throws IOException {
         install(2);
         Outcome refused =
@@ -202,7 +198,6 @@ class ProviderIT {
     }
 
     @Test
-    @Tag("ci")
     void thatFailsInACommandIsNamed() throws IOException {
         install(2);
         Outcome failed = ridgeline("storage", "verify", "-Dridgeline.storage.type=stuck").run();
@@ -259,7 +254,6 @@ class ProviderIT {
     }
 
     @Test
-    @Tag("ci")
     void isRefusedByANativeExecutable() throws IOException {
         assumeTrue(TestEnvironment.isNative());
         compile(2);

@@ -1,6 +1,7 @@
 package io.ridgeline.it.process;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.ridgeline.testkit.internal.Hosts;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,14 +35,30 @@ public final class Cli {
         return new Cli(folder, port, !TestEnvironment.isNative());
     }
 
-    /// Adds a user to a file.
+    /// Adds a user to a file, with the code of `ridgeline user add` on the host of the test kit.
     ///
+    /// @param options `--role` and perhaps `--streams`, each followed by its value
     /// @return the token of the user
     public static String addUser(Path folder, Path users, String name, String... options) {
-        List<String> arguments = new ArrayList<>(List.of("user", "add", name, "--json"));
-        arguments.add("-Dridgeline.auth.users=" + users);
-        arguments.addAll(List.of(options));
-        return good(Command.ridgeline(folder, arguments).run()).json().get("token").asText();
+        List<String> all = List.of(options);
+        int streams = all.indexOf("--streams");
+        try {
+            return (String)
+                    Hosts.shared()
+                            .getClass()
+                            .getClassLoader()
+                            .loadClass("io.ridgeline.runtime.access.UserFile")
+                            .getMethod(
+                                    "addUser", Path.class, String.class, String.class, String.class)
+                            .invoke(
+                                    null,
+                                    folder.resolve(users),
+                                    name,
+                                    all.get(all.indexOf("--role") + 1),
+                                    streams < 0 ? null : all.get(streams + 1));
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError("cannot add the user " + name, e);
+        }
     }
 
     /// {@return a command for a process that is not started yet}

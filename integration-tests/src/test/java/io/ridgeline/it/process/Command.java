@@ -34,6 +34,8 @@ public final class Command {
         environment.put("JAVA_HOME", System.getProperty("java.home"));
         // Also reaches the nodes and commands that a shell starts, such as those of the tour.
         environment.put("RIDGELINE_JAVA_OPTS", TestEnvironment.jvmOptions());
+        // Only CI has created the caches, and a training run would outlast the test.
+        environment.put("RIDGELINE_CACHES", "off");
     }
 
     /// {@return a command to run in the given directory}

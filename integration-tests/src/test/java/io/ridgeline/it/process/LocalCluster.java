@@ -18,6 +18,7 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -29,8 +30,8 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
 import org.jspecify.annotations.Nullable;
 
-/// A cluster of local processes, named `n1`, `n2` and so on. Each node keeps its identity, ports,
-/// data and log when it restarts.
+/// A cluster of local [nodes][Node], named `n1`, `n2` and so on. Each node keeps its identity,
+/// ports, data and log when it restarts.
 public final class LocalCluster implements AutoCloseable {
     /// From the Debian package `libfaketime`.
     private static final Path FAKE_TIME =
@@ -42,7 +43,7 @@ public final class LocalCluster implements AutoCloseable {
     private final Path folder;
     private final List<Member> members = new ArrayList<>();
 
-    /// The permanent settings of a node, and its current process.
+    /// The permanent settings of a node, and its current run.
     private static final class Member {
         final String name;
         final Path folder;
@@ -50,7 +51,7 @@ public final class LocalCluster implements AutoCloseable {
         final int clusterPort = FreePorts.tcp();
         final int gossipPort = FreePorts.udp();
         Node.Launcher launcher;
-        Command.@Nullable Running launched;
+        @Nullable NodeRun launched;
         @Nullable Node node;
 
         Member(String name, Path folder) {
@@ -303,11 +304,14 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     /// Starts a node without waiting until it is ready.
-    public Command.Running launch(int number) {
-        Member member = member(number);
-        Command.Running launched = member.launcher.launch();
-        member.launched = launched;
-        return launched;
+    public void launch(int number) {
+        member(number).launched = member(number).launcher.run();
+    }
+
+    /// Starts a node like [#launch], for a test with [Processes].
+    public Command.Running launchProcess(int number) {
+        launch(number);
+        return Objects.requireNonNull(member(number).launched).process();
     }
 
     /// Waits until a launched node is ready.
@@ -327,13 +331,13 @@ public final class LocalCluster implements AutoCloseable {
         return awaitReady(number);
     }
 
-    /// Kills a node with `kill -9`.
+    /// Kills a node; see [Node#kill].
     public void kill(int number) {
         node(number).kill();
         member(number).node = null;
     }
 
-    /// Stops a node with SIGTERM.
+    /// Stops a node in order.
     public Outcome terminate(int number) {
         Outcome outcome = node(number).terminate();
         member(number).node = null;
@@ -464,7 +468,7 @@ public final class LocalCluster implements AutoCloseable {
         StringBuilder all = new StringBuilder();
         for (Member member : members) {
             if (member.launched != null) {
-                all.append("==== ").append(member.name).append('\n').append(member.launched.err());
+                all.append("==== ").append(member.name).append('\n').append(member.launched.log());
             }
         }
         return all.toString();
@@ -477,7 +481,7 @@ public final class LocalCluster implements AutoCloseable {
                 member.node.close();
                 member.node = null;
             } else if (member.launched != null) {
-                member.launched.close();
+                member.launched.kill();
             }
         }
     }

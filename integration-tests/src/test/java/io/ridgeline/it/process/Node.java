@@ -29,17 +29,20 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A node that runs as a separate process and is ready.
+/// A node that is ready. It runs in this JVM, unless the test has [Processes], or its settings need
+/// a process.
 public final class Node implements AutoCloseable {
     private static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
     private static final int CONNECTION_BYTES = 8 << 10;
 
-    private final Command.Running running;
+    private final NodeRun running;
     private final Path data;
     private final JsonNode ready;
     private final ManagedChannel channel;
@@ -50,7 +53,7 @@ public final class Node implements AutoCloseable {
     /// The authority of the node's certificate; null for channels without TLS.
     private final @Nullable Path authority;
 
-    private Node(Command.Running running, JsonNode ready, Launcher launcher) {
+    private Node(NodeRun running, JsonNode ready, Launcher launcher) {
         this.headers = launcher.headers;
         this.authority = launcher.authority;
         this.running = running;
@@ -79,9 +82,9 @@ public final class Node implements AutoCloseable {
         return data;
     }
 
-    /// {@return the process}
+    /// {@return the process} Like everything that measures one, it needs [Processes].
     public ProcessHandle process() {
-        return running.process().toHandle();
+        return running.process().process().toHandle();
     }
 
     /// {@return the JSON line that the node printed when it was ready}
@@ -91,7 +94,7 @@ public final class Node implements AutoCloseable {
 
     /// {@return the log so far}
     public String log() {
-        return running.err();
+        return running.log();
     }
 
     /// {@return a channel to the node, which is closed with this object}
@@ -258,24 +261,22 @@ public final class Node implements AutoCloseable {
         }
     }
 
-    /// Kills the node with `kill -9`.
+    /// Kills the node with `kill -9`. In this JVM, it cuts the connections, and closes the files.
     public void kill() {
         channel.shutdownNow();
-        running.close();
-        running.await(Duration.ofSeconds(30));
+        running.kill();
     }
 
-    /// Stops the node with SIGTERM.
+    /// Stops the node in order, as SIGTERM does.
     public Outcome terminate() {
-        running.terminate();
-        Outcome outcome = running.await(Duration.ofSeconds(60));
+        Outcome outcome = running.terminate();
         channel.shutdownNow();
         return outcome;
     }
 
     /// Sends a signal, such as `STOP`, to the process.
     public void signal(String name) {
-        running.signal(name);
+        running.process().signal(name);
     }
 
     @Override
@@ -287,10 +288,12 @@ public final class Node implements AutoCloseable {
     public static final class Launcher {
         private static final String SLOW = "ridgeline.health.slow";
         private static final String WARM_UP = "ridgeline.health.warm-up";
+        private static final String HAND_BACK = "ridgeline.timings.hand-back";
         private static final String SEGMENT_SIZE = "ridgeline.storage.file.segment-size";
         private final Path data;
         private final Map<String, String> environment = new HashMap<>();
         private final List<String> options = new ArrayList<>();
+        private final List<String> processOptions = new ArrayList<>();
         private Map<String, String> headers = Map.of();
         private @Nullable Path authority;
         private Path folder;
@@ -332,6 +335,7 @@ public final class Node implements AutoCloseable {
             other.authority = authority;
             other.environment.putAll(environment);
             other.options.addAll(options);
+            other.processOptions.addAll(processOptions);
             other.options.removeIf(option -> option.startsWith("-D" + key + "="));
             return other;
         }
@@ -360,7 +364,14 @@ public final class Node implements AutoCloseable {
         /// would get back those that another one was faster to take over when the cluster was
         /// founded.
         public Launcher withoutHandBack() {
-            return with("ridgeline.timings.hand-back", "0s");
+            return with(HAND_BACK, "0s");
+        }
+
+        /// Sets the number of event loops of each port, if the node is a process. In this JVM, it
+        /// has one.
+        public Launcher eventLoops(int count) {
+            processOptions.add("-Dquarkus.grpc.server.instances=" + count);
+            return this;
         }
 
         /// Lets the node take itself for sick as readily as in production.
@@ -418,20 +429,52 @@ public final class Node implements AutoCloseable {
 
         /// Starts a node and waits until it is ready.
         public Node start() {
-            return await(launch());
+            return await(run());
         }
 
-        /// Waits until a launched node is ready.
+        /// Waits until a launched process is ready.
         public Node await(Command.Running running) {
-            try {
-                return new Node(running, Outcome.parse(running.awaitReady()), this);
-            } catch (RuntimeException | AssertionError e) {
-                running.close();
-                throw e;
-            }
+            return await(new ProcessRun(running));
         }
 
-        /// Starts a node without waiting until it is ready.
+        Node await(NodeRun running) {
+            return new Node(running, running.awaitReady(), this);
+        }
+
+        /// Starts a node without waiting until it is ready, in this JVM if that is possible.
+        NodeRun run() {
+            Optional<Map<String, String>> settings =
+                    NodeScope.wantsProcesses() || TestEnvironment.runsProcesses()
+                            ? Optional.empty()
+                            : embeddedSettings();
+            if (settings.isPresent()) {
+                return NodeScope.track(
+                        EmbeddedRun.launch(folder, settings.get(), port, managementPort));
+            }
+            if (!NodeScope.isOfCi() && !TestEnvironment.runsProcesses()) {
+                throw new AssertionError(
+                        "the settings of this node need a process; give its test the tag ci");
+            }
+            return NodeScope.track(new ProcessRun(launch()));
+        }
+
+        /// {@return the configuration keys; empty if the node needs a process}
+        private Optional<Map<String, String>> embeddedSettings() {
+            Map<String, String> settings = new TreeMap<>();
+            settings.put("ridgeline.data", folder.resolve(data).toString());
+            for (String option : allOptions()) {
+                if (!option.startsWith("-D")) {
+                    return Optional.empty();
+                }
+                String[] parts = option.substring("-D".length()).split("=", 2);
+                settings.put(parts[0], parts[1]);
+            }
+            return Optional.of(settings)
+                    .filter(_ -> checkout == null && environment.isEmpty())
+                    .filter(EmbeddedRun::supports);
+        }
+
+        /// Starts a process without waiting until it is ready.
         public Command.Running launch() {
             return command().start();
         }
@@ -476,6 +519,18 @@ public final class Node implements AutoCloseable {
                             Integer.toString(port),
                             "--management-port",
                             Integer.toString(managementPort)));
+            arguments.addAll(processOptions);
+            arguments.addAll(allOptions());
+            Command command =
+                    checkout == null
+                            ? Command.ridgeline(folder, arguments)
+                            : Command.ridgelineOf(checkout, folder, arguments);
+            return command.with(environment);
+        }
+
+        /// {@return the options of the test, after the defaults for tests}
+        private List<String> allOptions() {
+            List<String> arguments = new ArrayList<>();
             // On a machine that is full of tests, any node may be starved, and so be sick, or need
             // long to warm up. Earlier releases lack these keys.
             if (checkout == null && isSet("ridgeline.transport.type")) {
@@ -485,16 +540,16 @@ public final class Node implements AutoCloseable {
                 if (!isSet(WARM_UP)) {
                     arguments.add("-D" + WARM_UP + "=false");
                 }
+                // Partitions that move in the background race with whatever a test does.
+                if (!isSet(HAND_BACK) && !NodeScope.wantsProcesses()) {
+                    arguments.add("-D" + HAND_BACK + "=0s");
+                }
             }
             if (!TestEnvironment.segmentSize().isEmpty() && !isSet(SEGMENT_SIZE)) {
                 arguments.add("-D" + SEGMENT_SIZE + "=" + TestEnvironment.segmentSize());
             }
             arguments.addAll(options);
-            Command command =
-                    checkout == null
-                            ? Command.ridgeline(folder, arguments)
-                            : Command.ridgelineOf(checkout, folder, arguments);
-            return command.with(environment);
+            return arguments;
         }
     }
 }

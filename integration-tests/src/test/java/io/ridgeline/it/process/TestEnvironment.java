@@ -54,6 +54,11 @@ public final class TestEnvironment {
         return !executable().isEmpty();
     }
 
+    /// {@return whether all nodes are processes, as `-Dit.processes` and native executables demand}
+    static boolean runsProcesses() {
+        return Boolean.getBoolean("it.processes") || isNative();
+    }
+
     /// {@return the options for the JVMs of nodes and commands}
     static String jvmOptions() {
         return System.getProperty("test.processes", "");
@@ -146,7 +151,7 @@ public final class TestEnvironment {
     private static Path existing(Path file) {
         if (!Files.exists(file)) {
             throw new IllegalStateException(
-                    file + " is missing; build it first: ./mvnw -q package -DskipTests");
+                    file + " is missing; build it first: ./mvnw -q package -Pdist -DskipTests");
         }
         return file;
     }

@@ -13,6 +13,7 @@ import io.ridgeline.api.v1.SubscribeFrame;
 import io.ridgeline.api.v1.SubscribeRequest;
 import io.ridgeline.it.events.Requests;
 import io.ridgeline.it.process.Node;
+import io.ridgeline.it.process.Processes;
 import io.ridgeline.it.process.TestEnvironment;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,12 +23,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// For subscribers that do not read, the node buffers a bounded number of frames. When they
 /// continue, no event is missing.
-@Tag("ci")
+@Processes
 class SlowConsumerIT {
     private static final int CONSUMERS = 20;
     private static final int EVENTS = 160;

@@ -8,6 +8,7 @@ import io.ridgeline.client.SchemaDefinition;
 import io.ridgeline.it.chaos.Nemesis;
 import io.ridgeline.it.process.ByteSearch;
 import io.ridgeline.it.process.Node;
+import io.ridgeline.it.process.Processes;
 import io.ridgeline.it.process.S3Server;
 import io.ridgeline.it.process.TestEnvironment;
 import java.io.IOException;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.Test;
 /// `.ci/release soak` runs it for two hours. The default of `-Dit.soak.minutes` only shows that the
 /// test works.
 @Tag("long")
+@Processes
 class SoakIT {
     private static final Duration BEFORE_THE_UPGRADE = Duration.ofSeconds(20);
     private static final Duration FAULTS = Duration.ofSeconds(60);

@@ -10,6 +10,7 @@ import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
 import io.ridgeline.it.process.Command;
 import io.ridgeline.it.process.Node;
+import io.ridgeline.it.process.Processes;
 import io.ridgeline.it.process.TestEnvironment;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.condition.OS;
 
 /// A node whose files are not in the page cache.
 @EnabledOnOs(OS.LINUX)
+@Processes
 class ColdStoreIT {
     private static final int STREAMS = 400;
     private static final int OLD_EVENTS = 10;

@@ -12,6 +12,7 @@ import io.ridgeline.api.v1.RecordedEvent;
 import io.ridgeline.it.events.Requests;
 import io.ridgeline.it.process.Node;
 import io.ridgeline.it.process.Outcome;
+import io.ridgeline.it.process.Processes;
 import io.ridgeline.it.process.SegmentFiles;
 import io.ridgeline.it.process.TestEnvironment;
 import java.io.IOException;
@@ -21,6 +22,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /// A single node with damaged data still serves everything that is readable.
+@Processes
 class DamageIT {
     private static final int STREAMS = 20;
     private static final String MARK = "the event that is damaged";

@@ -10,6 +10,7 @@ import io.ridgeline.client.RidgelineException;
 import io.ridgeline.it.process.Cli;
 import io.ridgeline.it.process.Findings;
 import io.ridgeline.it.process.LocalCluster;
+import io.ridgeline.it.process.Processes;
 import io.ridgeline.it.process.TestEnvironment;
 import io.ridgeline.it.process.TmpfsDisk;
 import java.nio.file.Path;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Test;
 
 /// Fills the disks of two of three nodes, one after the other. Only root can mount them.
 @Tag("long")
+@Processes
 class FullDiskClusterIT {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 

@@ -16,6 +16,7 @@ import io.ridgeline.it.events.Requests;
 import io.ridgeline.it.events.StoredEvents;
 import io.ridgeline.it.process.Cli;
 import io.ridgeline.it.process.Node;
+import io.ridgeline.it.process.Processes;
 import io.ridgeline.it.process.TmpfsDisk;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -30,11 +31,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Fills a disk and frees space again. The disk is a small file system in memory. Only root can
 /// mount it, so other users skip this test.
+@Processes
 class FullDiskIT {
     private static final int EVENT_BYTES = 32 << 10;
     private static final int BALLAST_BYTES = 6 << 20;
@@ -75,7 +76,6 @@ class FullDiskIT {
 
     /// The reserved space is sufficient for recovery.
     @Test
-    @Tag("ci")
     void aNodeKilledWithAFullDiskRecovers() throws IOException {
         Files.write(disk.resolve("ballast"), new byte[BALLAST_BYTES]);
         Node.Launcher launcher = launcher();
@@ -107,7 +107,6 @@ class FullDiskIT {
     }
 
     @Test
-    @Tag("ci")
     void retentionAndErasureFreeAFullDiskEvenAfterACrash() throws IOException {
         Node.Launcher launcher =
                 launcher()

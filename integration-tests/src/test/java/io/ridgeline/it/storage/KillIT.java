@@ -9,6 +9,7 @@ import io.ridgeline.it.load.LoadProcess;
 import io.ridgeline.it.process.Command;
 import io.ridgeline.it.process.Node;
 import io.ridgeline.it.process.Outcome;
+import io.ridgeline.it.process.Processes;
 import io.ridgeline.it.process.TestEnvironment;
 import java.nio.file.Path;
 import java.util.Random;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /// Kills a node repeatedly with `kill -9` while another process writes to it (`-Dit.kill.rounds=`).
 /// No acknowledged event may be lost.
+@Processes
 class KillIT {
     private static final int WRITERS = 8;
 

@@ -9,6 +9,7 @@ import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
 import io.ridgeline.it.process.ByteSearch;
 import io.ridgeline.it.process.Node;
+import io.ridgeline.it.process.Processes;
 import io.ridgeline.it.process.SegmentFiles;
 import io.ridgeline.it.process.TestEnvironment;
 import java.nio.file.Path;
@@ -60,6 +61,7 @@ class PackingIT {
     }
 
     @Test
+    @Processes
     void packedEventsAreReadAndErasedAndSurviveAKill() {
         try (Node node = launcher.start();
                 RidgelineClient client = connect(node)) {

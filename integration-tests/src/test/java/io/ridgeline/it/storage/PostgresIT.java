@@ -15,6 +15,7 @@ import io.ridgeline.it.process.Command;
 import io.ridgeline.it.process.LocalCluster;
 import io.ridgeline.it.process.Node;
 import io.ridgeline.it.process.Outcome;
+import io.ridgeline.it.process.Processes;
 import io.ridgeline.it.process.TestEnvironment;
 import io.ridgeline.it.process.TmpfsDisk;
 import io.ridgeline.storage.postgres.ReplicatedDatabase;
@@ -33,10 +34,10 @@ import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Nodes that store their data in PostgreSQL.
+@Processes
 class PostgresIT {
     private static final Path PAGE = TestEnvironment.root().resolve("docs/operating/postgresql.md");
     private static final Path FOLDER = TestEnvironment.folder(PostgresIT.class, "database");
@@ -55,7 +56,6 @@ class PostgresIT {
     }
 
     @Test
-    @Tag("ci")
     void aNodeMovesFromFilesToPostgresAsTheManualSays() throws IOException, SQLException {
         Path folder = TestEnvironment.folder(PostgresIT.class, "moving");
         Map<String, String> admin = database.newSettings();
@@ -158,7 +158,6 @@ class PostgresIT {
     }
 
     @Test
-    @Tag("ci")
     void threeNodesOnOneServerOutlastItsSwitchoverAndTheirRestart()
             throws IOException, SQLException {
         Path folder = TestEnvironment.folder(PostgresIT.class, "switchover");
@@ -205,7 +204,6 @@ class PostgresIT {
 
     /// The node waits, loses nothing, and continues by itself.
     @Test
-    @Tag("ci")
     void aFullDiskOfTheDatabaseIsAwaited() throws SQLException {
         Optional<TmpfsDisk> mounted = TmpfsDisk.mount(FOLDER.resolve("disk"), 40);
         assumeTrue(mounted.isPresent(), "no file system can be mounted here");

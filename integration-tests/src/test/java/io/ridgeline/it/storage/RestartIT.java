@@ -13,6 +13,7 @@ import io.ridgeline.api.v1.ReadStreamRequest;
 import io.ridgeline.api.v1.RecordedEvent;
 import io.ridgeline.it.events.Requests;
 import io.ridgeline.it.process.Node;
+import io.ridgeline.it.process.Processes;
 import io.ridgeline.it.process.TestEnvironment;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -26,12 +27,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Kills and restarts a node with much data (`-Dit.restart.events=`). The times are printed, but
 /// not checked.
-@Tag("ci")
+@Processes
 class RestartIT {
     private static final int BATCH = 500;
     private static final int STREAMS = 1_000;

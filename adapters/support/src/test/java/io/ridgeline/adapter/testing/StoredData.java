@@ -23,8 +23,8 @@ public final class StoredData {
     }
 
     /// Unpacks an archive into an empty folder, and starts a node of this build on it.
-    public static LocalRidgeline open(Path archive, Path folder) {
+    public static TestNode open(Path archive, Path folder) {
         TestCluster.run(List.of("tar", "-xzf", archive.toString(), "-C", folder.toString()));
-        return LocalRidgeline.builder().folder(folder).start();
+        return TestNode.start(folder);
     }
 }

@@ -14,16 +14,20 @@ import io.ridgeline.client.Subscription;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/// Real nodes that the tests of a module share. They start on first use and end with the JVM.
+/// Real nodes that the tests of a module share. They start on first use and end with the JVM. One
+/// node is a [TestNode]. Several are processes, because the tests freeze and kill them.
 public final class TestCluster {
     /// The limit for anything that must happen eventually.
     public static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -34,11 +38,20 @@ public final class TestCluster {
 
     private static final long FROZEN_MILLIS = 300;
 
-    private final LocalRidgeline nodes;
+    private final String servers;
+    private final @Nullable LocalRidgeline processes;
     private final RidgelineClient client;
 
     private TestCluster(int size) {
-        nodes = LocalRidgeline.builder().nodes(size).start();
+        if (size == 1) {
+            TestNode node = TestNode.start(null);
+            Runtime.getRuntime().addShutdownHook(new Thread(node::close));
+            processes = null;
+            servers = node.servers();
+        } else {
+            processes = LocalRidgeline.builder().nodes(size).start();
+            servers = processes.servers();
+        }
         client =
                 RidgelineClient.builder()
                         .servers(servers())
@@ -61,7 +74,7 @@ public final class TestCluster {
     }
 
     public String servers() {
-        return nodes.servers();
+        return servers;
     }
 
     public RidgelineClient client() {
@@ -137,9 +150,13 @@ public final class TestCluster {
                 .orElseThrow();
     }
 
+    private Path folder() {
+        return Objects.requireNonNull(processes, "a single node cannot be killed").folder();
+    }
+
     private ProcessHandle process(String node) {
         try {
-            String pid = Files.readString(nodes.folder().resolve(node + "/data/storage-file/lock"));
+            String pid = Files.readString(folder().resolve(node + "/data/storage-file/lock"));
             return ProcessHandle.of(Long.parseLong(pid.strip())).orElseThrow();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -161,7 +178,7 @@ public final class TestCluster {
             await().atMost(PATIENCE).until(() -> !victim.isAlive());
             await().atMost(PATIENCE)
                     .until(() -> partition(before.partition()).epoch() > before.epoch());
-            ridgeline("dev", "restart", before.coordinator(), "--data", nodes.folder().toString());
+            ridgeline("dev", "restart", before.coordinator(), "--data", folder().toString());
             warmUp();
         }
     }

@@ -11,9 +11,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.zip.CRC32C;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// `storage verify` passes only data that this release can open.
+@Tag("ci")
 class VerifyVersionIT {
     private static final int FILE_HEADER_BYTES = 16;
 
