@@ -223,7 +223,7 @@ final class ErasureJob implements AutoCloseable {
 
     private void finish() throws IOException {
         disk.delete(folder.path(SegmentCopy.NAME));
-        folder.deleteUnlistedSegments();
+        UnusedFiles.deleteSetAside(folder);
         disk.syncFolder(folder.path());
         Map<Integer, ErasureProgress.Erased> erased = new HashMap<>();
         for (ErasureRequest.LogView log : request.erasingLogs()) {

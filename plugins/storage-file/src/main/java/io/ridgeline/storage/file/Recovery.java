@@ -95,8 +95,11 @@ final class Recovery implements LogScan.Visitor {
     }
 
     private void run() throws IOException {
-        // A rebuild of the index takes the runs out of the manifest, also the missing ones.
-        boolean isComplete = UnusedFiles.areListedFilesPresent(folder);
+        boolean hasSegments = UnusedFiles.areSegmentsPresent(folder);
+        // Comes first, since a rebuild of the index takes the missing runs out of the manifest.
+        if (hasSegments && !UnusedFiles.areRunsPresent(folder)) {
+            UnusedFiles.setSegmentsAside(folder);
+        }
         openIndex();
         for (EntryLocation entry : folder.manifest().unflushed()) {
             unflushed.computeIfAbsent(entry.logId(), _ -> new ArrayList<>()).add(entry);
@@ -104,11 +107,10 @@ final class Recovery implements LogScan.Visitor {
         List<LogScan.Source> sources = new ArrayList<>();
         try {
             openSegments(sources);
-            if (isComplete) {
-                UnusedFiles.delete(folder);
-            } else {
-                UnusedFiles.keep(folder);
+            if (!hasSegments) {
+                UnusedFiles.setSegmentsAside(folder);
             }
+            UnusedFiles.delete(folder);
             if (truncations != null) {
                 disk.delete(folder.path(Maintenance.REBUILD_INDEX));
                 new LogScan(sources, provenEnd(), truncations).run();

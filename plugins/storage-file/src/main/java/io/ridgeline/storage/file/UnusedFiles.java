@@ -16,6 +16,8 @@ import java.util.stream.Stream;
 /// The files that a crash has left in the folder of a bucket: temporary files, and segments and
 /// runs that the manifest does not list. A file with any other name is never one of them.
 final class UnusedFiles {
+    private static final System.Logger LOG = System.getLogger(UnusedFiles.class.getName());
+    private static final String SET_ASIDE = "unlisted-";
     private static final Set<String> TEMPORARY_NAMES = temporaryNames();
 
     private UnusedFiles() {}
@@ -37,18 +39,19 @@ final class UnusedFiles {
                 .collect(Collectors.toUnmodifiableSet());
     }
 
-    /// {@return whether all files of the manifest exist} If not, the manifest may be older than the
-    /// folder, and a segment that it lacks may have the only copy of events.
-    static boolean areListedFilesPresent(BucketFolder folder) {
-        Disk disk = folder.disk();
-        for (int run : folder.manifest().runs()) {
-            if (!SortedRun.paths(folder.path(), run).stream().allMatch(disk::exists)
-                    && !SortedRun.isOfEarlierRelease(disk, folder.path(), run)) {
-                return false;
-            }
-        }
+    /// {@return whether all segments of the manifest exist}
+    static boolean areSegmentsPresent(BucketFolder folder) {
         return folder.manifest().segments().stream()
-                .allMatch(segment -> disk.exists(segment.path(folder.path())));
+                .allMatch(segment -> folder.disk().exists(segment.path(folder.path())));
+    }
+
+    /// {@return whether all runs of the manifest exist}
+    static boolean areRunsPresent(BucketFolder folder) {
+        Disk disk = folder.disk();
+        return folder.manifest().runs().stream()
+                .allMatch(run ->
+                        SortedRun.paths(folder.path(), run).stream().allMatch(disk::exists)
+                                || SortedRun.isOfEarlierRelease(disk, folder.path(), run));
     }
 
     /// Deletes them. The bucket must not be open yet, since it creates files before it lists them.
@@ -58,12 +61,33 @@ final class UnusedFiles {
         }
     }
 
-    /// Leaves them to a later start, or to an erasure. The bucket must not be open yet.
-    static void keep(BucketFolder folder) throws IOException {
-        folder.keepUnlistedSegments(
-                find(folder).stream()
-                        .flatMap(name -> Manifest.Segment.ofName(name).stream())
-                        .toList());
+    /// Gives the segments among them a name that no start deletes, durably. If a listed file is
+    /// missing, the manifest may be older than the folder, and they may have the only copy of
+    /// events. The other files can be derived from the log.
+    static void setSegmentsAside(BucketFolder folder) throws IOException {
+        for (String name : find(folder)) {
+            if (Manifest.Segment.ofName(name).isPresent()) {
+                folder.disk().rename(folder.path(name), folder.path(SET_ASIDE + name));
+                folder.disk().syncFolder(folder.path());
+                LOG.log(
+                        System.Logger.Level.WARNING,
+                        "{0} lacks a file of its manifest, and has a segment that the manifest lacks;"
+                                + " that is kept as {1}; see docs/operating/repair.md",
+                        folder.path(),
+                        SET_ASIDE + name);
+            }
+        }
+    }
+
+    /// Deletes the segments that any start has set aside. An erasure must do that, since they may
+    /// have a copy of its events.
+    static void deleteSetAside(BucketFolder folder) throws IOException {
+        for (String name : folder.disk().list(folder.path())) {
+            if (name.startsWith(SET_ASIDE)
+                    && Manifest.Segment.ofName(name.substring(SET_ASIDE.length())).isPresent()) {
+                folder.disk().delete(folder.path(name));
+            }
+        }
     }
 
     private static List<String> find(BucketFolder folder) throws IOException {

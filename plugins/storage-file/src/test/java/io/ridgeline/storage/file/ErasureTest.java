@@ -721,7 +721,7 @@ class ErasureTest {
     }
 
     @Test
-    void anErasureDeletesAnUnlistedSegmentThatTheStartHasKept() throws IOException {
+    void anErasureDeletesAnUnlistedSegmentThatAnEarlierStartHasKept() throws IOException {
         Store store = new Store();
         store.appendSecret();
         store.fill(100);
@@ -736,7 +736,8 @@ class ErasureTest {
                         .findFirst()
                         .orElseThrow());
         store.restart();
-        assertThat(store.segments()).contains(unlisted);
+        store.restart();
+        assertThat(store.disk.paths()).contains(unlisted.replace("segment-", "unlisted-segment-"));
 
         store.erase();
         store.finish();

@@ -45,6 +45,8 @@ class FileNamesTest {
     private static final Locale PERSIAN = Locale.of("fa", "IR");
     private static final Pattern NUMBERED = Pattern.compile("(.*/(?:segment|run)-)([0-9]{8})(.*)");
 
+    private static final String SET_ASIDE = "bucket-0/unlisted-segment-00000099-0123456789abcdef";
+
     private static final List<String> LEFTOVERS =
             List.of(
                     "bucket-0/segment-00000099-0123456789abcdef",
@@ -353,19 +355,41 @@ class FileNamesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"segment-", "run-"})
-    void leftoversStayUntilAStartFindsAllFilesOfTheManifest(String prefix) throws IOException {
+    void anUnlistedSegmentIsKeptForGoodIfAFileOfTheManifestIsMissing(String prefix)
+            throws IOException {
         write();
-        String missing = paths(prefix).getFirst();
-        byte[] content = disk.bytes(missing);
-        disk.delete(missing);
+        disk.delete(paths(prefix).getFirst());
         create(LEFTOVERS);
-        List<String> before = disk.paths();
 
-        storage(disk, false).bucket(0, Set.of());
-        assertThat(disk.paths()).containsAll(before);
+        for (int start = 0; start < 3; start++) {
+            disk.restart();
+            storage(disk, false).bucket(0, Set.of());
+        }
 
-        create(missing, content);
-        assertWhole(start());
-        assertThat(disk.paths()).doesNotContainAnyElementsOf(LEFTOVERS);
+        assertThat(disk.paths()).contains(SET_ASIDE).doesNotContainAnyElementsOf(LEFTOVERS);
+    }
+
+    @ParameterizedTest
+    @EnumSource(SimulatedDisk.Fault.class)
+    void aFaultAtAnyStepOfThatStartKeepsTheSegment(SimulatedDisk.Fault fault) throws IOException {
+        write();
+        disk.delete(paths("run-").getFirst());
+        create(LEFTOVERS);
+        Map<String, ByteBuffer> incomplete = contents();
+        long first = disk.operations();
+        start();
+        long steps = disk.operations() - first;
+
+        for (int step = 0; step < steps; step++) {
+            replaceDisk(incomplete, step);
+            disk.failAt(disk.operations() + step, fault);
+            try {
+                storage(disk, false).bucket(0, Set.of(P));
+            } catch (SimulatedDisk.ProcessEnded | StorageException _) {
+                // The next start must cope with whatever this one has left.
+            }
+            start();
+            assertThat(disk.paths()).as("step %s", step).contains(SET_ASIDE);
+        }
     }
 }

@@ -20,7 +20,6 @@ public final class BucketFolder {
     private final MirroredFile file;
     private final boolean isManifestLost;
     private volatile Manifest manifest;
-    private volatile List<Manifest.Segment> unlistedSegments = List.of();
 
     private BucketFolder(
             Disk disk, String path, MirroredFile file, boolean isManifestLost, Manifest manifest) {
@@ -86,19 +85,6 @@ public final class BucketFolder {
     /// {@return the current manifest}
     public Manifest manifest() {
         return manifest;
-    }
-
-    /// Notes the segments that the start has left in the folder although the manifest lacks them.
-    public void keepUnlistedSegments(List<Manifest.Segment> segments) {
-        unlistedSegments = List.copyOf(segments);
-    }
-
-    /// Deletes those segments. An erasure must do that, since they may have a copy of its events.
-    public void deleteUnlistedSegments() throws IOException {
-        for (Manifest.Segment segment : unlistedSegments) {
-            disk.delete(segment.path(path));
-        }
-        unlistedSegments = List.of();
     }
 
     /// Records that all batches before a location are durable, unless the manifest says so already.
