@@ -24,7 +24,9 @@ import javax.security.auth.x500.X500Principal;
 /// Keeps a client for each login while it is in use, so that an unused front has neither threads
 /// nor connections. Thread-safe.
 public final class ClientPool {
-    private static final int CLIENTS_MAX = 16;
+    /// Each of two fronts has a pool.
+    private static final int CLIENTS_MAX = 8;
+
     private static final Duration IDLE_TIME = Duration.ofSeconds(30);
 
     /// Longer than the poll that precedes a recovery.
