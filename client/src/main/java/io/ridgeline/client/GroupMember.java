@@ -55,10 +55,13 @@ public final class GroupMember implements AutoCloseable {
     private final ReadWriteLock running = new ReentrantReadWriteLock();
 
     private final CompletableFuture<Void> done = new CompletableFuture<>();
+    private final CompletableFuture<Boolean> firstAttempt = new CompletableFuture<>();
 
-    // These two are replaced for a new cluster.
+    /// Replaced for a new cluster, like the next two.
     private volatile GroupConnector connector;
-    private volatile CompletableFuture<Boolean> firstAttempt = new CompletableFuture<>();
+
+    /// Completes with the first assignment that the connector gets.
+    private volatile CompletableFuture<Void> joined = new CompletableFuture<>();
 
     /// Completes when the thread of the connector ends.
     private volatile CompletableFuture<Void> disconnected = new CompletableFuture<>();
@@ -304,13 +307,25 @@ public final class GroupMember implements AutoCloseable {
             synchronized (GroupMember.this) {
                 isSuspended = true;
             }
-            if (!running.writeLock().tryLock(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
-                isSuspended = false;
+            boolean isIdle = false;
+            try {
+                isIdle = running.writeLock().tryLock(timeout.toMillis(), TimeUnit.MILLISECONDS);
+            } finally {
+                if (!isIdle) {
+                    // It stays, and gets the batches again that it has dropped meanwhile.
+                    isSuspended = false;
+                    connector.rejoin();
+                }
+            }
+            if (!isIdle) {
                 throw new TimeoutException("a handler of group " + group);
             }
             running.writeLock().unlock();
-            connector.leave();
-            disconnected.join();
+            try {
+                connector.leave();
+            } finally {
+                disconnected.join();
+            }
         }
 
         @Override
@@ -325,12 +340,30 @@ public final class GroupMember implements AutoCloseable {
                     return;
                 }
                 connector = new GroupConnector(feeds, join, new Messages());
-                firstAttempt = new CompletableFuture<>();
+                joined = new CompletableFuture<>();
                 disconnected = new CompletableFuture<>();
             }
             thread(GroupMember.this::run, "").start();
+            if (isNew) {
+                awaitJoined();
+            }
+        }
+
+        /// A first attempt is not enough: until the group exists, nobody can wait for it.
+        private void awaitJoined() {
+            long millis = feeds.options().timeout().toMillis();
             RidgelineException.await(
-                    CompletableFuture.anyOf(firstAttempt, done), RidgelineClient.INTERRUPTED);
+                    CompletableFuture.anyOf(joined, done)
+                            .completeOnTimeout(false, millis, TimeUnit.MILLISECONDS),
+                    RidgelineClient.INTERRUPTED);
+            if (!joined.isDone() && !done.isDone()) {
+                throw RidgelineException.of(
+                        Failure.of(
+                                ErrorCode.TIMEOUT,
+                                Outcome.NOTHING_HAPPENED,
+                                "the member has not joined group %s within %d ms, and keeps trying: %s"
+                                        .formatted(group, millis, problem)));
+            }
         }
     }
 
@@ -374,6 +407,7 @@ public final class GroupMember implements AutoCloseable {
                 problem = null;
                 isConnected = true;
                 firstAttempt.complete(true);
+                joined.complete(null);
                 GroupHandler.StoredPosition stored = position;
                 if (notice.getAssigned().getNeedsPosition() && stored != null) {
                     execute(call, () -> resume(call, stored, notice.getAssigned().getGeneration()));

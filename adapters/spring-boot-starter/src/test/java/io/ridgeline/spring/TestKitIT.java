@@ -108,6 +108,18 @@ class TestKitIT {
     }
 
     @Nested
+    @RidgelineTest(settings = "ridgeline.partitions=2")
+    class OtherSettings {
+        @Test
+        void getAContextAndAStoreOfTheirOwn(@Autowired RidgelineClient client, TestStore store) {
+            client.append("a").event("A", "{}").send();
+
+            assertThat(client.partitions()).hasSize(2);
+            assertThat(store.client().read(Source.all()).stream()).hasSize(1);
+        }
+    }
+
+    @Nested
     class AnotherClass {
         private final Counters counters;
         private final TestStore store;

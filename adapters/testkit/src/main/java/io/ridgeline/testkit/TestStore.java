@@ -180,24 +180,21 @@ public final class TestStore implements AutoCloseable {
     ///
     /// @throws IllegalStateException if a handler does not end, or if the store has a
     ///   [folder][Builder#folder] whose data is to be kept
+    /// @throws io.ridgeline.client.RidgelineException if a member cannot join the new store
     public synchronized void reset() {
         requireOpen();
         if (!cluster.isTemporary()) {
             throw new IllegalStateException(
                     "cannot reset a store that keeps its events in " + cluster.folder());
         }
-        Runnable action =
-                () -> {
-                    cluster.wipe();
-                    lead = Duration.ZERO;
-                    cluster.start(cluster.nodes(), lead);
-                };
         clients.removeIf(RidgelineClient::isClosed);
-        for (RidgelineClient each : clients) {
-            Runnable inner = action;
-            action = () -> each.startAfresh(inner);
-        }
-        action.run();
+        new Reset(
+                        () -> {
+                            cluster.wipe();
+                            lead = Duration.ZERO;
+                            cluster.start(cluster.nodes(), lead);
+                        })
+                .run(List.copyOf(clients));
     }
 
     private int checked(int node) {

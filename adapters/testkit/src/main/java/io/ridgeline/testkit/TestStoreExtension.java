@@ -29,9 +29,15 @@ final class TestStoreExtension
         SPRING,
         QUARKUS;
 
-        static Owner of(Class<?> test) {
+        /// A nested class has the extensions of the classes around it.
+        static Owner of(ExtensionContext test) {
             List<String> extensions =
-                    AnnotationSupport.findRepeatableAnnotations(test, ExtendWith.class).stream()
+                    outwards(test)
+                            .flatMap(each -> each.getTestClass().stream())
+                            .flatMap(each ->
+                                    AnnotationSupport.findRepeatableAnnotations(
+                                            each, ExtendWith.class)
+                                            .stream())
                             .flatMap(each -> Stream.of(each.value()))
                             .map(Class::getName)
                             .toList();
@@ -48,21 +54,14 @@ final class TestStoreExtension
     /// The innermost class around a test that has the annotation.
     private record Annotated(ExtensionContext context, RidgelineTest test) {
         static Annotated around(ExtensionContext inner) {
-            for (Optional<ExtensionContext> each = Optional.of(inner);
-                    each.isPresent();
-                    each = each.get().getParent()) {
-                Optional<RidgelineTest> test =
-                        AnnotationSupport.findAnnotation(
-                                each.get().getElement(), RidgelineTest.class);
-                if (test.isPresent()) {
-                    return new Annotated(each.get(), test.get());
-                }
-            }
-            throw new ExtensionConfigurationException("the test has no @RidgelineTest");
-        }
-
-        Owner owner() {
-            return Owner.of(context.getRequiredTestClass());
+            return outwards(inner)
+                    .flatMap(each ->
+                            AnnotationSupport.findAnnotation(each.getElement(), RidgelineTest.class)
+                                    .map(test -> new Annotated(each, test))
+                                    .stream())
+                    .findFirst()
+                    .orElseThrow(() ->
+                            new ExtensionConfigurationException("the test has no @RidgelineTest"));
         }
 
         /// {@return the store that this extension has started}
@@ -73,7 +72,7 @@ final class TestStoreExtension
 
         /// A framework is asked each time, since it may replace its application between tests.
         TestStore store(ExtensionContext inner) {
-            return switch (owner()) {
+            return switch (Owner.of(inner)) {
                 case SPRING -> SpringTestStore.of(inner);
                 case QUARKUS -> QuarkusTestStore.of(StoreSettings.of(test));
                 case JUNIT -> own().orElseGet(this::start);
@@ -87,12 +86,19 @@ final class TestStoreExtension
         }
 
         void makeEmpty(ExtensionContext inner) {
-            if (owner() == Owner.JUNIT) {
+            if (Owner.of(inner) == Owner.JUNIT) {
                 own().ifPresent(TestStore::reset);
             } else {
                 store(inner).reset();
             }
         }
+    }
+
+    /// {@return a context and those around it}
+    private static Stream<ExtensionContext> outwards(ExtensionContext inner) {
+        return Stream.iterate(
+                        Optional.of(inner), Optional::isPresent, each -> each.get().getParent())
+                .map(Optional::get);
     }
 
     @Override
@@ -129,7 +135,7 @@ final class TestStoreExtension
     /// JUnit refuses a parameter that two extensions support.
     private static boolean isInjectedByFramework(
             ParameterContext parameter, ExtensionContext context) {
-        return Annotated.around(context).owner() != Owner.JUNIT
+        return Owner.of(context) != Owner.JUNIT
                 && (parameter.getDeclaringExecutable() instanceof Constructor<?>
                         || Stream.of(parameter.getParameter().getAnnotations())
                                 .map(Annotation::annotationType)

@@ -157,6 +157,25 @@ class ResetIT {
     }
 
     @Test
+    void aMemberThatIsRefusedKeepsNoOtherClientInTheOldStore(TestStore store) {
+        try (RidgelineClient before = store.attach(RidgelineClient.connect(store.servers()));
+                RidgelineClient refused = store.attach(RidgelineClient.connect(store.servers()));
+                RidgelineClient after = store.attach(RidgelineClient.connect(store.servers()))) {
+            before.group("made-by-hand").create();
+            GroupMember member = refused.group("made-by-hand").existing().start(event -> {});
+            after.append("a").event("A", "{}").send();
+
+            assertThatThrownBy(store::reset).hasMessageContaining("no group made-by-hand");
+
+            assertThat(member.done()).isCompletedExceptionally();
+            for (RidgelineClient each : List.of(store.client(), before, refused, after)) {
+                each.append("a").event("A", "{}").send();
+            }
+            assertThat(after.read(Source.stream("a")).stream()).hasSize(4);
+        }
+    }
+
+    @Test
     void aClientThatIsNotAttachedRefusesTheNewStore(TestStore store) {
         try (RidgelineClient client = RidgelineClient.connect(store.servers())) {
             client.append("a").event("A", "{}").send();

@@ -3,6 +3,7 @@ package io.ridgeline.client.internal;
 import io.ridgeline.api.v1.ConsumeRequest;
 import io.ridgeline.api.v1.ConsumeResponse;
 import io.ridgeline.client.ErrorCode;
+import io.ridgeline.client.Outcome;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -90,6 +91,18 @@ public final class GroupConnector {
         Failure failure = next.keepAlive();
         member.awaitHandlers();
         return UnaryCalls.notHappened(failure, node);
+    }
+
+    /// Ends the current call, so that the group sends the unanswered batches again.
+    public void rejoin() {
+        GroupCall last = call;
+        if (last != null) {
+            last.cancel(
+                    Failure.of(
+                            ErrorCode.ASSIGNMENT_LOST,
+                            Outcome.NOTHING_HAPPENED,
+                            "the member has left its group for a moment"));
+        }
     }
 
     /// Leaves the group, and ends [#run].
