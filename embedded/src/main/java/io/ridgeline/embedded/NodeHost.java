@@ -1,7 +1,6 @@
 package io.ridgeline.embedded;
 
 import io.ridgeline.runtime.node.service.ListenPorts;
-import io.ridgeline.runtime.remote.Guards;
 import io.ridgeline.transport.libp2p.identity.IdentityFile;
 import io.smallrye.faulttolerance.api.Guard;
 import io.smallrye.faulttolerance.standalone.StandaloneFaultTolerance;
@@ -31,17 +30,16 @@ public final class NodeHost implements BiFunction<String, Object[], @Nullable Ob
 
     /// Creates the only host of its class loader.
     public NodeHost() {
-        // The library starts one timer thread for all nodes, which is a daemon if its creator is.
+        // The first use of a guard starts one timer thread for all nodes. Its creator must be a
+        // daemon, or it would keep the JVM alive.
         ExecutorService tasks = Executors.newVirtualThreadPerTaskExecutor();
         StandaloneFaultTolerance.configure(() -> tasks);
-        CompletableFuture.runAsync(
-                        () -> {
-                            Thread.currentThread()
-                                    .setContextClassLoader(NodeHost.class.getClassLoader());
-                            Guard _ = Guards.direct().build();
-                        },
-                        tasks)
-                .join();
+        CompletableFuture.runAsync(NodeHost::useGuard, tasks).join();
+    }
+
+    private static void useGuard() {
+        Thread.currentThread().setContextClassLoader(NodeHost.class.getClassLoader());
+        boolean _ = Guard.create().build().get(() -> true, Boolean.class);
     }
 
     /// Calls a method of this class, with the class loader of the nodes.

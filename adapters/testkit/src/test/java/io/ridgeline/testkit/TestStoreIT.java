@@ -29,9 +29,9 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class TestStoreIT {
-    /// Threads of the JDK and of libraries that all nodes of a JVM share.
+    /// Threads of the JDK and of the tests.
     private static final String SHARED_THREADS =
-            "ForkJoinPool.*|VirtualThread.*|.*-Poller|CompletableFuture.*|SmallRye Fault Tolerance Timer"
+            "ForkJoinPool.*|VirtualThread.*|.*-Poller|CompletableFuture.*"
                     + "|awaitility.*|junit-.*|Keep-Alive.*|process reaper.*";
 
     @Test
@@ -119,6 +119,10 @@ class TestStoreIT {
         Path folder = useEveryFeature();
 
         assertThat(folder).doesNotExist();
+        assertThat(threads)
+                .filteredOn(thread -> thread.getName().startsWith("SmallRye Fault Tolerance"))
+                .singleElement()
+                .matches(Thread::isDaemon, "does not keep the JVM alive");
         // Netty and gRPC end their global threads after a second.
         await().atMost(Duration.ofSeconds(20))
                 .untilAsserted(() -> {
