@@ -29,9 +29,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Primary;
 
 /// The test kit under a cached application context.
-@SpringBootTest(
-        classes = TestKitIT.Application.class,
-        properties = {"ridgeline.servers=production:1", "ridgeline.local.enabled=true"})
+@SpringBootTest(properties = {"ridgeline.servers=production:1", "ridgeline.local.enabled=true"})
 @RidgelineTest
 class TestKitIT {
     private static final Set<Counters> INSTANCES = new HashSet<>();
