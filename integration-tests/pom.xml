@@ -341,6 +341,8 @@
             <it.stability.restarts>${it.stability.restarts}</it.stability.restarts>
             <it.stability.calm>${it.stability.calm}</it.stability.calm>
             <test.processes>${test.processes}</test.processes>
+            <!-- For NodeScope. -->
+            <junit.jupiter.extensions.autodetection.enabled>true</junit.jupiter.extensions.autodetection.enabled>
             <it.processes>${it.processes}</it.processes>
             <it.segment>${it.segment}</it.segment>
             <it.seed>${it.seed}</it.seed>

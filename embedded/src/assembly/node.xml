@@ -6,9 +6,15 @@
     <format>zip</format>
   </formats>
   <includeBaseDirectory>false</includeBaseDirectory>
-  <dependencySets>
-    <dependencySet>
-      <scope>runtime</scope>
-    </dependencySet>
-  </dependencySets>
+  <files>
+    <file>
+      <source>${project.build.directory}/${project.build.finalName}.jar</source>
+    </file>
+  </files>
+  <fileSets>
+    <fileSet>
+      <directory>${project.build.directory}/libraries</directory>
+      <outputDirectory/>
+    </fileSet>
+  </fileSets>
 </assembly>

@@ -46,10 +46,13 @@ record IsolatedMaven(Path home, Path remote) {
         if (Files.isRegularFile(userSettings)) {
             line.addAll(List.of("--settings", userSettings.toString()));
         }
+        // Maven has added the options of this build, of which Java 17 refuses one.
+        String inherited =
+                System.getenv()
+                        .getOrDefault("MAVEN_OPTS", "")
+                        .replaceAll("--sun-misc-unsafe-memory-access=\\S+", "");
         return Command.of(folder, line.toArray(String[]::new))
-                .with(
-                        "MAVEN_OPTS",
-                        JVM_OPTIONS + " " + System.getenv().getOrDefault("MAVEN_OPTS", ""));
+                .with("MAVEN_OPTS", JVM_OPTIONS + " " + inherited);
     }
 
     /// Links the artifacts of others that this build has downloaded. Maven downloads the rest.

@@ -19,6 +19,7 @@ import io.ridgeline.it.load.ClusterLoad;
 import io.ridgeline.it.process.LocalCluster;
 import io.ridgeline.it.process.Node;
 import io.ridgeline.it.process.Outcome;
+import io.ridgeline.it.process.Processes;
 import io.ridgeline.it.process.TestEnvironment;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -191,6 +192,7 @@ class ClusterIT {
     }
 
     @Test
+    @Processes
     void aCoordinatorWithoutFollowersRefusesWritesUntilTheyAreBack() {
         try (LocalCluster cluster = threeNodes("minority").start()) {
             cluster.logOnFailure(() -> {

@@ -47,6 +47,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Commands of operators on a cluster of three nodes. Each test leaves all nodes running.
+@Processes
 class OperationsIT {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Path FOLDER = TestEnvironment.folder(OperationsIT.class, "cluster");
@@ -130,7 +131,6 @@ class OperationsIT {
     }
 
     @Test
-    @Tag("ci")
     void aTransferUnderLoadLetsNoWriteFail() {
         underLoad(() -> {
             for (int partition = 0; partition < 32; partition++) {
@@ -165,7 +165,6 @@ class OperationsIT {
     }
 
     @Test
-    @Processes
     void aTransferSurvivesTheLossOfTheCoordinator() {
         underLoad(() -> {
             int coordinator = cluster.coordinatorOf(1);
@@ -198,7 +197,6 @@ class OperationsIT {
     }
 
     @Test
-    @Tag("ci")
     void aDrainedReplicaStaysOutOfServiceUntilItIsReturned() {
         underLoad(() -> {
             int drained = cluster.coordinatorOf(2);
@@ -311,7 +309,6 @@ class OperationsIT {
     }
 
     @Test
-    @Tag("ci")
     void aSkippedEventIsReplacedOnAllNodesForEver() {
         cluster.logOnFailure(() -> {
             String stream = "with-a-poisonous-event";
@@ -416,7 +413,6 @@ class OperationsIT {
     }
 
     @Test
-    @Tag("ci")
     void errorsTellTheNextStep() {
         cluster.logOnFailure(() -> {
             int coordinator = cluster.coordinatorOf(0);
@@ -446,7 +442,6 @@ class OperationsIT {
     }
 
     @Test
-    @Tag("ci")
     void aTransferToANodeThatIsDownIsRefused() {
         cluster.logOnFailure(() -> {
             int target = follower(0);

@@ -37,10 +37,11 @@ public final class Cli {
 
     /// Adds a user to a file, with the code of `ridgeline user add` on the host of the test kit.
     ///
-    /// @param options `--role` and perhaps `--streams`, each followed by its value
+    /// @param options any of `--role` and `--streams`, each followed by its value
     /// @return the token of the user
     public static String addUser(Path folder, Path users, String name, String... options) {
         List<String> all = List.of(options);
+        int roles = all.indexOf("--role");
         int streams = all.indexOf("--streams");
         try {
             return (String)
@@ -54,7 +55,7 @@ public final class Cli {
                                     null,
                                     folder.resolve(users),
                                     name,
-                                    all.get(all.indexOf("--role") + 1),
+                                    roles < 0 ? "" : all.get(roles + 1),
                                     streams < 0 ? null : all.get(streams + 1));
         } catch (ReflectiveOperationException e) {
             throw new LinkageError("cannot add the user " + name, e);
