@@ -51,12 +51,12 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /// Transactions over two partitions, each of which has its only replica on another node.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Processes
 class TransactionIT {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 
@@ -185,7 +185,6 @@ class TransactionIT {
     }
 
     @Test
-    @Processes
     void aLockOutlivesItsDriverAndCoordinatorUntilTheDecidingPartitionAnswers() {
         int prepares = nodeOf(0);
         int decides = nodeOf(1);
@@ -245,7 +244,6 @@ class TransactionIT {
     }
 
     @Test
-    @Tag("ci")
     void aRestoreReportsAHalfOfATransactionAndARetryCompletesIt() {
         Append[] parts = {write(x).expect(Expect.noStream()), write(y)};
         List<AppendResult> written = client.appendAcross(parts).send().parts();
@@ -283,7 +281,6 @@ class TransactionIT {
     }
 
     @Test
-    @Tag("ci")
     void aRestoreToTheTimeOfADecisionHasTheWholeTransaction() {
         Append[] parts = {write(x), write(y)};
         List<AppendResult> written = client.appendAcross(parts).send().parts();
@@ -316,7 +313,6 @@ class TransactionIT {
     }
 
     @Test
-    @Tag("ci")
     void aBackupThatCutsTransactionsSavesTheirLateParts() {
         Map<String, String> pairs = new HashMap<>();
         for (int i = 0; i < 8; i++) {

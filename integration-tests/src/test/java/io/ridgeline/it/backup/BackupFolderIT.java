@@ -23,7 +23,6 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// The commands that keep a folder of backups, with one node. [BackupIT] covers the restores.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Processes
 class BackupFolderIT {
     private static final Duration PATIENCE = Duration.ofMinutes(3);
     private static final String KEY = "--encryption-key-file";
@@ -90,7 +90,6 @@ class BackupFolderIT {
     }
 
     @Test
-    @Tag("ci")
     void anEncryptedFolderRevealsNothingAndNeedsItsKey() throws IOException {
         good(backup("create", "secret", KEY, key));
         append();
@@ -139,7 +138,6 @@ class BackupFolderIT {
     }
 
     @Test
-    @Tag("ci")
     void aTrialRestoreIgnoresTheSettingsOfTheUserAndLeavesNothing() throws IOException {
         long events = good(backup("create", "proven", KEY, key)).get("events").asLong();
         Path temporary = Files.createDirectory(folder.resolve("a temporary földer"));
@@ -160,7 +158,6 @@ class BackupFolderIT {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    @Tag("ci")
     void aTrialRestoreThatIsEndedLeavesNothing(boolean isKilled) throws IOException {
         good(backup("create", "ended", KEY, key));
         Path temporary = Files.createDirectory(folder.resolve("temporary-" + isKilled));
@@ -194,7 +191,6 @@ class BackupFolderIT {
     }
 
     @Test
-    @Processes
     void aNodeRemembersTheLastBackupAfterAKill() {
         JsonNode backup = good(backup("create", "noted"));
         assertThat(backup.get("notifiedNodes").toString()).isEqualTo("[\"n1\"]");
@@ -205,7 +201,6 @@ class BackupFolderIT {
     }
 
     @Test
-    @Tag("ci")
     void aPrunedFolderIsContinuedAndRestored() throws IOException {
         good(backup("create", "pruned", KEY, key));
         append();

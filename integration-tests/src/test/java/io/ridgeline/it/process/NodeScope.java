@@ -76,6 +76,12 @@ public final class NodeScope
     @Override
     public void beforeEach(ExtensionContext context) {
         enter(context);
+        if (wantsProcesses
+                && STARTED.stream()
+                        .anyMatch(node -> node instanceof EmbeddedRun && node.isRunning())) {
+            throw new AssertionError(
+                    "the class shares a node that runs in this JVM; put @Processes on the class");
+        }
     }
 
     @Override

@@ -1,7 +1,6 @@
 package io.ridgeline.spi.tck;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -20,8 +19,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 /// listening. The system then gives it to no outgoing connection and to no other test, also while
 /// its server restarts. The server must set `SO_REUSEADDR`, as those of Java do by default.
 ///
-/// The system chooses single reserved ports. All others are from 15,000 to 32,599, below the ports
-/// that Linux chooses.
+/// All ports are below 32,768. Linux uses higher ones for outgoing connections, and KurrentDB's
+/// Java client refuses them in a list of nodes.
 public final class FreePorts {
     /// Only Linux lets a server listen on a port to which another socket is bound.
     private static final boolean CAN_RESERVE = "Linux".equals(System.getProperty("os.name"));
@@ -53,16 +52,7 @@ public final class FreePorts {
 
     /// {@return the first of several consecutive free TCP ports of the loopback interface}
     public static int tcp(int count) {
-        if (!CAN_RESERVE) {
-            return search(count, FreePorts::probeTcp);
-        } else if (count > 1) {
-            return search(count, FreePorts::reserve);
-        }
-        try {
-            return reserve(0, 1);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return search(count, CAN_RESERVE ? FreePorts::reserve : FreePorts::probeTcp);
     }
 
     /// {@return a free UDP port of the loopback interface}
@@ -97,10 +87,7 @@ public final class FreePorts {
     }
 
     /// Reserves all ports or none.
-    ///
-    /// @param first 0 lets the system choose a single port
-    /// @return the first port
-    private static int reserve(int first, int count) throws IOException {
+    private static void reserve(int first, int count) throws IOException {
         List<Socket> sockets = new ArrayList<>();
         try {
             for (int port = first; port < first + count; port++) {
@@ -117,6 +104,5 @@ public final class FreePorts {
             throw e;
         }
         RESERVATIONS.addAll(sockets);
-        return sockets.getFirst().getLocalPort();
     }
 }

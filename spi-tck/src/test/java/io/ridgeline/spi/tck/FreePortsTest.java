@@ -1,5 +1,6 @@
 package io.ridgeline.spi.tck;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
@@ -22,6 +23,7 @@ class FreePortsTest {
     @EnabledOnOs(OS.LINUX)
     void aPortStaysReservedWhileItsServerRestarts(int count) throws IOException {
         int first = FreePorts.tcp(count);
+        assertThat(first + count).isLessThanOrEqualTo(32_768);
 
         for (int port = first; port < first + count; port++) {
             for (int start = 0; start < 2; start++) {

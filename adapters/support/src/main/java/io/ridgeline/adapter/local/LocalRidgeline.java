@@ -5,6 +5,8 @@ import io.ridgeline.launcher.ReadyNode;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,11 +17,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A node or a cluster in child processes, on loopback ports that the system chooses. It stops when
+/// A node or a cluster in child processes, on free ports of the loopback interface. It stops when
 /// it is closed, or when this JVM shuts down.
 ///
 /// ```java
@@ -31,6 +35,15 @@ import org.jspecify.annotations.Nullable;
 /// application can use an older one.
 public final class LocalRidgeline implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(LocalRidgeline.class.getName());
+
+    /// The ports of a cluster are below those that the system would choose, which KurrentDB's Java
+    /// client refuses in a list of nodes.
+    private static final int FIRST_PORT = 12_000;
+
+    private static final int PORTS_END = 15_000;
+
+    /// The distance between the ports of two nodes of `ridgeline dev`.
+    private static final int PORTS_PER_NODE = 10;
 
     /// The first start in a checkout builds Ridgeline.
     private static final Duration START_TIMEOUT = Duration.ofMinutes(10);
@@ -61,7 +74,10 @@ public final class LocalRidgeline implements AutoCloseable {
             line.addAll(List.of("start", "--port", "0", "--management-port", "0"));
         } else {
             line.addAll(List.of("dev", "--data", ".", "--nodes", Integer.toString(builder.nodes)));
-            line.addAll(List.of("--base-port", "0"));
+            line.addAll(
+                    List.of(
+                            "--base-port",
+                            Integer.toString(freePorts(builder.nodes * PORTS_PER_NODE))));
         }
         line.add("--json");
         builder.settings.forEach((key, value) -> line.add("-D" + key + "=" + value));
@@ -119,6 +135,25 @@ public final class LocalRidgeline implements AutoCloseable {
     /// {@return the folder with data and logs}
     public Path folder() {
         return folder;
+    }
+
+    private static int freePorts(int count) throws IOException {
+        return ThreadLocalRandom.current()
+                .ints(100, FIRST_PORT, PORTS_END - count)
+                .filter(first ->
+                        IntStream.range(first, first + count).allMatch(LocalRidgeline::isFree))
+                .findFirst()
+                .orElseThrow(() ->
+                        new IOException("no free ports from " + FIRST_PORT + " to " + PORTS_END));
+    }
+
+    private static boolean isFree(int port) {
+        try {
+            new ServerSocket(port, 1, InetAddress.getLoopbackAddress()).close();
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
     }
 
     private void awaitReady() throws IOException {
