@@ -15,9 +15,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /// Finds free ports for test servers. A process gets each port only once.
 ///
-/// On Linux, a TCP port is reserved until this JVM ends: a socket stays bound to it without
-/// listening. The system then gives it to no outgoing connection and to no other test, also while
-/// its server restarts. The server must set `SO_REUSEADDR`, as those of Java do by default.
+/// On Linux, the last 3,000 TCP ports are reserved: a socket stays bound to it without listening.
+/// The system then gives it to no outgoing connection and to no other test, also while its server
+/// restarts. The server must set `SO_REUSEADDR`, as those of Java do by default.
 ///
 /// All ports are below 32,768. Linux uses higher ones for outgoing connections, and KurrentDB's
 /// Java client refuses them in a list of nodes.
@@ -29,6 +29,9 @@ public final class FreePorts {
     private static final Queue<Socket> RESERVATIONS = new ConcurrentLinkedQueue<>();
 
     private static final int COUNT = 4_400;
+
+    /// A long run would otherwise use up its ports.
+    private static final int RESERVED_MAX = 3_000;
 
     /// Up to four JVMs that run tests at the same time, and number themselves in this property,
     /// share no ports.
@@ -104,5 +107,8 @@ public final class FreePorts {
             throw e;
         }
         RESERVATIONS.addAll(sockets);
+        while (RESERVATIONS.size() > RESERVED_MAX) {
+            RESERVATIONS.remove().close();
+        }
     }
 }
