@@ -168,7 +168,7 @@ public final class ChildProcess implements AutoCloseable {
         return process.isAlive() ? process.descendants().toList() : List.of();
     }
 
-    /// Sends SIGTERM, kills what is left after the grace period, and waits for the end of the
+    /// Sends SIGTERM, kills any survivors after the grace period, and waits for the end of the
     /// process, even if this thread is interrupted.
     @Override
     public void close() {

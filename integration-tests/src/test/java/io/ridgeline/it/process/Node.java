@@ -540,7 +540,7 @@ public final class Node implements AutoCloseable {
                 if (!isSet(WARM_UP)) {
                     arguments.add("-D" + WARM_UP + "=false");
                 }
-                // Partitions that move in the background race with whatever a test does.
+                // Partitions that move in the background race with the steps of a test.
                 if (!isSet(HAND_BACK) && !NodeScope.wantsProcesses()) {
                     arguments.add("-D" + HAND_BACK + "=0s");
                 }

@@ -239,7 +239,7 @@ class FileNamesTest {
             try {
                 storage(disk, false).bucket(0, Set.of(P));
             } catch (SimulatedDisk.ProcessEnded | StorageException _) {
-                // The next start must cope with whatever this one has left.
+                // The next start must cope with the files that this one has left.
             }
             disk.restart();
             assertThat(FileStorage.verify(disk).problems()).as("step %s", step).isEmpty();
@@ -386,7 +386,7 @@ class FileNamesTest {
             try {
                 storage(disk, false).bucket(0, Set.of(P));
             } catch (SimulatedDisk.ProcessEnded | StorageException _) {
-                // The next start must cope with whatever this one has left.
+                // The next start must cope with the files that this one has left.
             }
             start();
             assertThat(disk.paths()).as("step %s", step).contains(SET_ASIDE);

@@ -1,4 +1,4 @@
-/// The wiring of a node, and what it serves on its two ports. It works with and without Quarkus.
+/// The wiring of a node, and the services on its two ports. It works with and without Quarkus.
 @NullMarked
 package io.ridgeline.runtime.node.service;
 
