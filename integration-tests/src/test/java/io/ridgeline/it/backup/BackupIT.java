@@ -79,6 +79,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("ci")
+@Processes
 class BackupIT {
     private static final Duration PATIENCE = Duration.ofMinutes(3);
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
@@ -223,7 +224,6 @@ class BackupIT {
 
     @Test
     @Order(3)
-    @Processes
     void aBackupUnderLoadAndItsRestoreSurviveKills() throws IOException {
         AppendResult transfer = transfer(client);
         // Several files per partition, so that the kills hit work in progress.
