@@ -31,7 +31,10 @@ final class ConfigurationPage {
             3. the [command line](commands.md#server-commands): `-Dkey=value`, and options such as `--port`
 
             An unknown key or an invalid value stops the start, with a suggestion. Write durations as `250ms`, `2s`, `5m` or `1h`,
-            and sizes as `64K`, `16M` or `1G` (powers of 1024).
+            sizes as `64K`, `16M` or `1G` (powers of 1024), and switches as `true` or `false`.
+
+            Files may be in UTF-8, or in UTF-16 with a byte order mark. A comment needs a line of its own: in `ridgeline.data=/srv/events # SSD`,
+            it is part of the folder's name. The node warns of such a value, and of one with quotes or a trailing space. Switches ignore all three.
 
             ## Variables of the `ridgeline` script
 

@@ -1,12 +1,12 @@
 package io.ridgeline.server;
 
+import io.ridgeline.spi.config.ConfigFiles;
 import io.ridgeline.spi.config.ConfigurationException;
 import io.smallrye.config.PropertiesConfigSource;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.UncheckedIOException;
 import java.nio.charset.CharacterCodingException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -34,13 +34,13 @@ public final class ConfigFile implements ConfigSourceProvider {
 
     /// {@return the contents of a file as a configuration source}
     ///
-    /// @throws ConfigurationException if it is not a properties file in UTF-8
+    /// @throws ConfigurationException if it is not a properties file in UTF-8 or UTF-16
     static PropertiesConfigSource read(Path file) {
         try {
             // PropertiesConfigSource(URL) would silently replace characters that are not valid
             // UTF-8.
             Properties properties = new Properties();
-            properties.load(new StringReader(Files.readString(file)));
+            properties.load(new StringReader(ConfigFiles.readText(file)));
             Map<String, String> values = new HashMap<>();
             properties
                     .stringPropertyNames()

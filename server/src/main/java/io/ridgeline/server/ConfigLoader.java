@@ -41,7 +41,11 @@ final class ConfigLoader {
         } else if (configFile.isPresent()) {
             throw new ConfigurationException("--config " + file + ": no such file");
         }
-        return NodeConfiguration.of(builder.build(), System.getenv());
+        NodeConfiguration configuration = NodeConfiguration.of(builder.build(), System.getenv());
+        // Quarkus would read the key with its own parser for booleans.
+        System.setProperty(
+                "io.ridgeline.log-json", Boolean.toString(configuration.values().log().json()));
+        return configuration;
     }
 
     private static void setProperty(String key, String value) {

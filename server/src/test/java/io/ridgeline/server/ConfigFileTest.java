@@ -3,6 +3,10 @@ package io.ridgeline.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import java.nio.charset.Charset;
+import java.util.Map;
 import io.ridgeline.spi.config.ConfigurationException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -22,6 +26,14 @@ class ConfigFileTest {
     void aFileIsReadAsUtf8() throws IOException {
         Path file = file("ridgeline.data=/d\u00E4ta\n".getBytes(StandardCharsets.UTF_8));
         assertThat(ConfigFile.read(file).getValue("ridgeline.data")).isEqualTo("/d\u00E4ta");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+    void aFileFromWindowsIsReadLikeAnyOther(Charset charset) throws IOException {
+        Path file = file("\uFEFFridgeline.data=/d\u00E4ta\r\n".getBytes(charset));
+        assertThat(ConfigFile.read(file).getProperties())
+                .isEqualTo(Map.of("ridgeline.data", "/d\u00E4ta"));
     }
 
     @Test

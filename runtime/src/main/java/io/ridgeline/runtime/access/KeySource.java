@@ -1,5 +1,6 @@
 package io.ridgeline.runtime.access;
 
+import io.ridgeline.spi.config.ConfigFiles;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -25,7 +26,13 @@ interface KeySource {
     static KeySource at(String location) {
         return location.startsWith("https://")
                 ? () -> download(URI.create(location), Duration.ofSeconds(10))
-                : () -> new String(Files.readAllBytes(Path.of(location)), StandardCharsets.UTF_8);
+                : () -> readFile(Path.of(location));
+    }
+
+    /// A file of another kind is read, too, so that the error is about its content.
+    private static String readFile(Path file) throws IOException {
+        byte[] bytes = Files.readAllBytes(file);
+        return new String(bytes, ConfigFiles.charset(bytes));
     }
 
     /// {@return the document at an address}

@@ -1,5 +1,6 @@
 package io.ridgeline.runtime.access;
 
+import io.ridgeline.spi.config.ConfigFiles;
 import io.ridgeline.runtime.access.Account.Login;
 import io.ridgeline.spi.config.ConfigurationException;
 import java.io.IOException;
@@ -62,7 +63,7 @@ public final class UserFile {
     static UserFile read(Path file) {
         try {
             byte[] bytes = Files.readAllBytes(file);
-            return parse(new String(bytes, charset(bytes)), file.toString());
+            return parse(new String(bytes, ConfigFiles.charset(bytes)), file.toString());
         } catch (NoSuchFileException e) {
             throw new ConfigurationException(
                     file + " does not exist; create it with: ridgeline user add", e);
@@ -70,17 +71,6 @@ public final class UserFile {
             throw new ConfigurationException(
                     "cannot read " + file + ": " + FileProblems.describe(e), e);
         }
-    }
-
-    /// Windows PowerShell writes UTF-16, with a byte order mark.
-    private static Charset charset(byte[] bytes) {
-        return switch (bytes.length < 2
-                ? 0
-                : Short.toUnsignedInt(ByteBuffer.wrap(bytes).getShort())) {
-            case 0xFFFE -> StandardCharsets.UTF_16LE;
-            case 0xFEFF -> StandardCharsets.UTF_16BE;
-            default -> StandardCharsets.UTF_8;
-        };
     }
 
     /// Parses the text of a file.
@@ -189,7 +179,7 @@ public final class UserFile {
         Account _ = new Account(name, values);
         try {
             byte[] bytes = Files.exists(file) ? Files.readAllBytes(file) : new byte[0];
-            String text = new String(bytes, charset(bytes));
+            String text = new String(bytes, ConfigFiles.charset(bytes));
             if (properties(text).containsKey(name)) {
                 throw new IllegalArgumentException(
                         "user " + name + " exists; remove its lines from " + file + " first");
@@ -199,7 +189,7 @@ public final class UserFile {
             values.forEach(
                     (key, value) -> lines.append(name + "." + key + "=" + escaped(value) + "\n"));
             parse(text + lines, file.toString()).requireValid();
-            append(file, charset(bytes).encode(lines.toString()));
+            append(file, ConfigFiles.charset(bytes).encode(lines.toString()));
         } catch (IOException e) {
             throw new UncheckedIOException("cannot write " + file, e);
         }

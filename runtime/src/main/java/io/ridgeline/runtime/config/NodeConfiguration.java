@@ -34,6 +34,9 @@ public final class NodeConfiguration {
     private static final String VARIABLE_PREFIX = "RIDGELINE_";
     private static final String COMMAND_LINE = "command line";
 
+    /// Above the priority of all converters of Quarkus.
+    private static final int CONVERTER_PRIORITY = 1_000;
+
     /// Variables that configure the start script or the command-line client.
     private static final List<String> OTHER_VARIABLES =
             List.of(
@@ -215,6 +218,8 @@ public final class NodeConfiguration {
         try {
             return new SmallRyeConfigBuilder()
                     .addDiscoveredConverters()
+                    // The default converter takes every unknown word for false.
+                    .withConverter(Boolean.class, CONVERTER_PRIORITY, ProviderConfig::parseFlag)
                     .withMapping(RidgelineConfig.class)
                     .withValidateUnknown(false)
                     .withSources(new PropertiesConfigSource(own, "given", 100))
@@ -241,9 +246,12 @@ public final class NodeConfiguration {
         return values;
     }
 
-    /// {@return the warnings about [RetiredKeys] that are set}
+    /// {@return the warnings about [RetiredKeys] that are set, and about [SuspectValues]}
     public List<String> warnings() {
-        return RetiredKeys.warnings(retiredSources);
+        List<String> all = new ArrayList<>(RetiredKeys.warnings(retiredSources));
+        given.forEach((key, own) ->
+                SuspectValues.warning(key, own.value(), own.source()).ifPresent(all::add));
+        return all;
     }
 
     /// {@return the name of the node}

@@ -3,6 +3,7 @@ package io.ridgeline.runtime.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.List;
 import io.ridgeline.runtime.provider.ProviderKind;
 import io.ridgeline.spi.config.ConfigurationException;
 import io.ridgeline.spi.storage.EventStorageProvider;
@@ -93,6 +94,60 @@ class NodeConfigurationTest {
     @Test
     void thereIsNoWarningWithoutARetiredKey() {
         assertThat(of(Map.of("ridgeline.port", "1"), Map.of()).warnings()).isEmpty();
+    }
+
+    @Test
+    void everySwitchRefusesAWordThatIsNeitherTrueNorFalse() {
+        List<String> switches =
+                of(Map.of(), Map.of()).settings().stream()
+                        .filter(each -> each.value().matches("true|false"))
+                        .map(ConfigSetting::key)
+                        // A plugin parses its keys when it is created, with the same parser.
+                        .filter(key -> !key.startsWith("ridgeline.topology."))
+                        .toList();
+        assertThat(switches).contains("ridgeline.http.enabled", "ridgeline.insecure");
+        for (String key : switches) {
+            assertThatThrownBy(() -> of(Map.of(key, "ture"), Map.of()))
+                    .isInstanceOf(ConfigurationException.class)
+                    .hasMessageContainingAll(key, "ture", "true or false");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            value = {
+                "true # for the shop | true",
+                "false # for now     | false",
+                "\"true\"            | true",
+                "'On'                | true",
+                "`YES `              | true",
+                "1                   | true",
+                "disabled            | false",
+                "0                   | false"
+            })
+    void aSwitchMeansWhatItsWriterMeant(String text, boolean expected) {
+        NodeConfiguration configuration = of(Map.of("ridgeline.http.enabled", text), Map.of());
+
+        assertThat(configuration.values().http().enabled()).isEqualTo(expected);
+        assertThat(configuration.warnings()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            value = {"/srv # SSD | a comment", "\"/srv\" | quotes", "`/srv ` | white space"})
+    void aTextKeepsItsLiteralMeaningWithAWarning(String text, String cause) {
+        NodeConfiguration configuration = of(Map.of("ridgeline.data", text), Map.of());
+
+        assertThat(configuration.values().data()).isEqualTo(text);
+        assertThat(configuration.warnings())
+                .singleElement()
+                .asString()
+                .contains("ridgeline.data", "conf/test.properties", cause)
+                .doesNotContain("/srv");
     }
 
     @Test

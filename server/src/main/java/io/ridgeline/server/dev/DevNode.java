@@ -1,5 +1,7 @@
 package io.ridgeline.server.dev;
 
+import java.io.StringReader;
+import io.ridgeline.spi.config.ConfigFiles;
 import io.ridgeline.runtime.config.NodeConfiguration;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -44,9 +46,7 @@ record DevNode(
     /// {@return the node in a folder}
     static DevNode load(Path folder) throws IOException {
         Properties properties = new Properties();
-        try (var reader = Files.newBufferedReader(folder.resolve(FILE))) {
-            properties.load(reader);
-        }
+        properties.load(new StringReader(ConfigFiles.readText(folder.resolve(FILE))));
         String listen = properties.getProperty(LISTEN, "");
         SortedMap<String, String> settings = new TreeMap<>();
         properties

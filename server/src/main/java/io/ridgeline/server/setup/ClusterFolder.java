@@ -1,5 +1,6 @@
 package io.ridgeline.server.setup;
 
+import io.ridgeline.spi.config.ConfigFiles;
 import io.ridgeline.admin.SystemErrors;
 import io.ridgeline.runtime.access.UserFile;
 import io.ridgeline.runtime.provider.ProviderKind;
@@ -176,7 +177,7 @@ final class ClusterFolder {
                                     .entrySet()) {
                         write(
                                 node.resolve(copy.getValue()),
-                                Files.readString(root.resolve(copy.getKey())));
+                                ConfigFiles.readText(root.resolve(copy.getKey())));
                     }
                     Written written = writeCertificate(node, host, authority);
                     settings.load(node)
@@ -201,7 +202,7 @@ final class ClusterFolder {
                             + " does not exist; name the folder that 'ridgeline cluster init' has written");
         }
         Properties properties = new Properties();
-        properties.load(new StringReader(Files.readString(file).replace("\uFEFF", "")));
+        properties.load(new StringReader(ConfigFiles.readText(file)));
         SortedMap<String, String> shared = new TreeMap<>();
         properties
                 .stringPropertyNames()

@@ -18,6 +18,7 @@ import java.util.regex.Pattern;
 public final class ProviderConfig {
     private static final Pattern SIMPLE_DURATION = Pattern.compile("(\\d+)\\s*(ns|us|ms|s|m|h|d)");
     private static final Pattern MEMORY_SIZE = Pattern.compile("(\\d+)\\s*([kKmMgGtT]?)(i?[bB])?");
+    private static final Pattern FLAG = Pattern.compile("([\"']?)(\\w+)\\1\\s*(#.*)?");
 
     private final String prefix;
     private final Map<String, String> values = new TreeMap<>();
@@ -67,17 +68,9 @@ public final class ProviderConfig {
                 });
     }
 
-    /// {@return the value of a key as a boolean, written `true` or `false`}
+    /// {@return the value of a key as a boolean, in the format of [#parseFlag]}
     public boolean flag(String name) {
-        return parse(
-                name,
-                "true or false",
-                text ->
-                        switch (text.trim().toLowerCase(Locale.ROOT)) {
-                            case "true" -> true;
-                            case "false" -> false;
-                            default -> throw new IllegalArgumentException(text);
-                        });
+        return parse(name, "true or false", ProviderConfig::parseFlag);
     }
 
     /// {@return the value of a key as a duration, written `250ms`, `2s`, `5m`, or `PT2S` as in ISO
@@ -90,6 +83,21 @@ public final class ProviderConfig {
     /// (powers of 1024)}
     public long memorySize(String name) {
         return parse(name, "a size such as 64K, 16M or 1G", ProviderConfig::parseMemorySize);
+    }
+
+    /// Parses `true` or `false` in any case, or a synonym such as `yes`, `off` or `1`. Quotes
+    /// around the word and a comment after it, which begins with `#`, are ignored.
+    ///
+    /// @throws IllegalArgumentException if the text is invalid
+    public static boolean parseFlag(String text) {
+        Matcher matcher = FLAG.matcher(text.strip());
+        return switch (matcher.matches() ? matcher.group(2).toLowerCase(Locale.ROOT) : "") {
+            // Includes all words that MicroProfile Config and SmallRye take for true.
+            case "true", "t", "yes", "y", "on", "enabled", "1", "ja", "j", "si", "sim", "oui" ->
+                    true;
+            case "false", "f", "no", "n", "off", "disabled", "none", "0", "nein", "non" -> false;
+            default -> throw new IllegalArgumentException("write true or false");
+        };
     }
 
     /// Parses a duration in the format of [#duration].

@@ -1,5 +1,7 @@
 package io.ridgeline.topology.gossip;
 
+import java.nio.charset.CharacterCodingException;
+import io.ridgeline.spi.config.ConfigFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -61,7 +63,7 @@ final class ClusterKey {
             throw new IOException("no such file");
         }
         if (Files.getFileAttributeView(file, PosixFileAttributeView.class) != null) {
-            Set<PosixFilePermission> found = Files.getPosixFilePermissions(file);
+            Set<PosixFilePermission> found = ConfigFiles.secretPermissions(file);
             boolean isOfRoot = Files.getAttribute(file, "unix:uid").equals(0);
             if (!(isOfRoot ? ROOT_AND_GROUP : OWNER_ONLY).containsAll(found)) {
                 throw new IOException(
@@ -75,9 +77,10 @@ final class ClusterKey {
             throw new IOException("it is longer than " + FILE_BYTES_MAX + " bytes");
         }
         try {
-            String text = new String(Files.readAllBytes(file), StandardCharsets.US_ASCII);
-            return new ClusterKey(Base64.getDecoder().decode(text.strip()));
-        } catch (IllegalArgumentException e) {
+            String text = ConfigFiles.readText(file);
+            // OpenSSL breaks a long key into lines.
+            return new ClusterKey(Base64.getDecoder().decode(text.replaceAll("\\s", "")));
+        } catch (IllegalArgumentException | CharacterCodingException e) {
             throw new IOException(
                     "it does not contain at least "
                             + KEY_BYTES_MIN

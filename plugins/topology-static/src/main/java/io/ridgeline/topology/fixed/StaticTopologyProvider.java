@@ -1,5 +1,6 @@
 package io.ridgeline.topology.fixed;
 
+import io.ridgeline.spi.config.ConfigFiles;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.ProtocolVersions;
 import io.ridgeline.spi.ProviderContext;
@@ -83,7 +84,7 @@ public final class StaticTopologyProvider implements TopologyProvider {
     private static ClusterView read(NodeId self, String file) {
         try {
             List<String> lines =
-                    Files.readAllLines(Path.of(file)).stream()
+                    ConfigFiles.readText(Path.of(file)).lines().map(String::strip)
                             .filter(line -> !line.isBlank() && !line.startsWith("#"))
                             .toList();
             if (lines.isEmpty()) {

@@ -1,5 +1,6 @@
 package io.ridgeline.transport.libp2p.identity;
 
+import io.ridgeline.spi.config.ConfigFiles;
 import io.ridgeline.transport.libp2p.multiformats.MalformedException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -72,7 +73,7 @@ public final class IdentityFile {
         if (!isPosix()) {
             return;
         }
-        Set<PosixFilePermission> found = Files.getPosixFilePermissions(file);
+        Set<PosixFilePermission> found = ConfigFiles.secretPermissions(file);
         if (!OWNER_ONLY.containsAll(found)) {
             throw new IOException(
                     file

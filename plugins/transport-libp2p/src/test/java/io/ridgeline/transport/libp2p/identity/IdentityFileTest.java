@@ -63,6 +63,16 @@ class IdentityFileTest {
     }
 
     @Test
+    void theRightsThatKubernetesGivesToTheGroupAreRevoked() throws Exception {
+        IdentityKey created = file().create();
+        Files.setPosixFilePermissions(file().path(), PosixFilePermissions.fromString("rw-rw----"));
+
+        assertThat(file().loadOrCreate().peerId()).isEqualTo(created.peerId());
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file().path())))
+                .isEqualTo("rw-------");
+    }
+
+    @Test
     void linksFoldersAndInvalidKeysAreRefused() throws Exception {
         Path real = folder.resolve("real");
         new IdentityFile(real).create();
