@@ -1,5 +1,7 @@
 package io.ridgeline.admin.input;
 
+import java.util.OptionalLong;
+import java.math.BigDecimal;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import io.ridgeline.admin.json.JsonText;
@@ -126,10 +128,7 @@ public final class EventParser extends JsonSource {
             case "ordinal", "commitTime" -> parser.skipChildren();
             case "version", "partition", "sequence" -> {
                 // These belong to the store that the event was read from.
-                if (parser.currentToken() == JsonToken.VALUE_NUMBER_INT
-                        && parser.getNumberType() != JsonParser.NumberType.BIG_INTEGER) {
-                    fields.put(name, parser.getLongValue());
-                }
+                wholeNumber().ifPresent(number -> fields.put(name, number));
                 parser.skipChildren();
             }
             default ->
@@ -170,14 +169,24 @@ public final class EventParser extends JsonSource {
     }
 
     private int schemaId() throws IOException {
-        if (parser.currentToken() == JsonToken.VALUE_NUMBER_INT) {
-            try {
-                return Integer.parseUnsignedInt(parser.getText());
-            } catch (NumberFormatException e) {
-                // Reported below.
-            }
+        long id = wholeNumber().orElse(-1);
+        if (id >>> Integer.SIZE != 0) {
+            throw wrong("schemaId is not a number from 0 to 4294967295");
         }
-        throw wrong("schemaId is not a number from 0 to 4294967295");
+        return (int) id;
+    }
+
+    /// {@return the current value, if it is a whole number} Spreadsheets and data frames write 1 as
+    /// `1.0`.
+    private OptionalLong wholeNumber() throws IOException {
+        if (!parser.currentToken().isNumeric()) {
+            return OptionalLong.empty();
+        }
+        try {
+            return OptionalLong.of(new BigDecimal(parser.getText()).longValueExact());
+        } catch (ArithmeticException | NumberFormatException _) {
+            return OptionalLong.empty();
+        }
     }
 
     /// Reads an object of strings, or of arrays of strings for several tags with the same key.

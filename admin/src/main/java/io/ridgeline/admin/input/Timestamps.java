@@ -1,5 +1,6 @@
 package io.ridgeline.admin.input;
 
+import java.util.stream.Stream;
 import io.ridgeline.client.EventData;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -33,13 +34,23 @@ public record Timestamps(@Nullable ZoneId zone, @Nullable Unit unit) {
                             + "(?:\\[([^\\]]+)])?",
                     Pattern.CASE_INSENSITIVE);
     private static final Pattern NUMBER = Pattern.compile("[+-]?[0-9]{1,19}([.][0-9]*)?");
-    private static final Pattern DATE = Pattern.compile("(19|20)[0-9]{2}[01][0-9][0-3][0-9]");
+
+    /// A date without separators, alone or with hours and minutes. With seconds, too, it is outside
+    /// the range of every unit.
+    private static final Pattern COMPACT_DATE =
+            Pattern.compile(
+                    "(19|20)[0-9]{2}(0[1-9]|1[0-2])(0[1-9]|[12][0-9]|3[01])"
+                            + "(([01][0-9]|2[0-3])[0-5][0-9])?");
+
+    /// The ticks from 1970 to 2100.
+    private static final BigDecimal TICKS_SPAN = new BigDecimal("41024448000000000");
+
     private static final int NANO_DIGITS = 9;
     private static final int LEAP_SECOND = 60;
     private static final BigInteger NANOS = BigInteger.valueOf(1_000_000_000L);
 
     /// The unit of numeric timestamps. By default, it is the one that gives a time between 1973 and
-    /// 2286; seconds also cover earlier times.
+    /// 2286; seconds also cover earlier times. A number that fits two units is refused.
     public enum Unit {
         /// Seconds.
         S(9, 0, 10),
@@ -48,16 +59,31 @@ public record Timestamps(@Nullable ZoneId zone, @Nullable Unit unit) {
         /// Microseconds.
         US(3, 14, 16),
         /// Nanoseconds.
-        NS(0, 17, 19);
+        NS(0, 17, 19),
+        /// Ticks of .NET: 100 nanoseconds, counted from the year 1. Never detected.
+        TICKS(621_355_968_000_000_000L),
+        /// File times of Windows: 100 nanoseconds, counted from 1601. Never detected.
+        FILETIME(116_444_736_000_000_000L);
 
         private final int nanosExponent;
         private final BigDecimal from;
         private final BigDecimal to;
 
+        /// The number that stands for the beginning of 1970.
+        private final BigDecimal epoch;
+
         Unit(int nanosExponent, int fromExponent, int toExponent) {
             this.nanosExponent = nanosExponent;
             this.from = fromExponent == 0 ? BigDecimal.ZERO : BigDecimal.TEN.pow(fromExponent);
             this.to = BigDecimal.TEN.pow(toExponent);
+            this.epoch = BigDecimal.ZERO;
+        }
+
+        Unit(long epochTicks) {
+            this.nanosExponent = 2;
+            this.epoch = BigDecimal.valueOf(epochTicks);
+            this.from = epoch;
+            this.to = epoch.add(TICKS_SPAN);
         }
 
         private boolean isLikely(BigDecimal number) {
@@ -194,26 +220,30 @@ public record Timestamps(@Nullable ZoneId zone, @Nullable Unit unit) {
 
     private Instant ofNumber(String text) {
         BigDecimal number = new BigDecimal(text);
-        Unit chosen = unit;
-        if (chosen == null && !DATE.matcher(text).matches()) {
-            for (Unit each : Unit.values()) {
-                if (each.isLikely(number)) {
-                    chosen = each;
-                }
-            }
-        }
-        if (chosen == null) {
-            throw new DateTimeException(
-                    ("the unit of %s is not clear: give it with --time-unit, as %s, %s, %s or %s"
-                                    + " since 1970")
-                            .formatted(text, "s", "ms", "us", "ns"));
-        }
+        Unit chosen = unit == null ? detect(text, number) : unit;
         BigInteger[] parts =
-                number.scaleByPowerOfTen(chosen.nanosExponent)
+                number.subtract(chosen.epoch).scaleByPowerOfTen(chosen.nanosExponent)
                         .setScale(0, RoundingMode.FLOOR)
                         .toBigInteger()
                         .divideAndRemainder(NANOS);
         return Instant.ofEpochSecond(parts[0].longValueExact(), parts[1].longValueExact());
+    }
+
+    private static Unit detect(String text, BigDecimal number) {
+        if (COMPACT_DATE.matcher(text).matches()) {
+            throw new DateTimeException(
+                    ("%s may be a date: write that as 2024-05-31T13:45Z, or give the unit of the"
+                                    + " number with --time-unit, as s, ms, us or ns since 1970")
+                            .formatted(text));
+        }
+        List<Unit> likely = Stream.of(Unit.values()).filter(each -> each.isLikely(number)).toList();
+        if (likely.size() != 1) {
+            throw new DateTimeException(
+                    ("the unit of %s is not clear: give it with --time-unit, as s, ms, us or ns since"
+                                    + " 1970, as ticks for .NET, or as filetime for Windows")
+                            .formatted(text));
+        }
+        return likely.getFirst();
     }
 
     /// {@return a unit by its name}

@@ -58,6 +58,13 @@ class EventParserTest {
     }
 
     @Test
+    void wholeNumbersMayHaveAFractionOfZero() throws IOException {
+        assertThat(with("'schemaId':7.0,'version':3.0"))
+                .usingRecursiveComparison()
+                .isEqualTo(with("'schemaId':7,'version':3"));
+    }
+
+    @Test
     void dataIsKeptAsItIsWritten() throws IOException {
         assertThat(with("'data':[ 1.10, 1e400 ]").event().data())
                 .asString(UTF_8)
@@ -139,6 +146,8 @@ class EventParserTest {
                     {'type':'T','type':'U'}        | type appears twice
                     {'type':'\\ud800'}             | half a surrogate pair is not valid UTF-8
                     {'schemaId':-1}                | schemaId is not a number from 0 to 4294967295
+                    {'schemaId':1.5}               | schemaId is not a number from 0 to 4294967295
+                    {'schemaId':1e999999999}       | schemaId is not a number from 0 to 4294967295
                     {'dataBase64':'?'}             | dataBase64 is not Base64 (RFC 4648, with padding)
                     {'tags':{'k':['x','x']}}       | a tag appears twice, with the same key and value
                     {'tags':{'k':[{'deep':[1]}]}}  | a value of the tag 'k' is not a string: put it in double quotes

@@ -51,6 +51,11 @@ class TimestampsTest {
                     1980-01-01             | --zone
                     86400000000            | --time-unit
                     20111011               | --time-unit
+                    202403041345           | may be a date
+                    20240304134540         | --time-unit
+                    20240304134540123      | --time-unit
+                    638451567400000000     | ticks for .NET
+                    133540335400000000     | filetime for Windows
                     10/11/2011 13:45       | write it as
                     Tue Oct 11 13:45:40    | write it as
                     2011-02-30T00:00:00Z   | there is no time
@@ -71,6 +76,17 @@ class TimestampsTest {
                 .hasMessageContaining("no time");
         assertThatThrownBy(() -> BERLIN.parse("2024-10-27 02:30:00"))
                 .hasMessageContaining("two times");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "ticks, 638451567400000001, 2024-03-04T13:45:40.000000100Z",
+        "filetime, 133540335400000000, 2024-03-04T13:45:40Z",
+        "ns, 638451567400000000, 1990-03-26T11:39:27.400Z",
+        "ms, 202403041345, 1976-05-31T15:04:01.345Z"
+    })
+    void aUnitSettlesAnAmbiguousNumber(String unit, String text, Instant expected) {
+        assertThat(new Timestamps(null, Timestamps.unit(unit)).parse(text)).isEqualTo(expected);
     }
 
     @Test

@@ -32,8 +32,8 @@ public final class TimeOptions {
 
     @Option(
             names = "--time-unit",
-            paramLabel = "s|ms|us|ns",
-            description = "The unit of numeric timestamps since 1970 (default: detected by size).")
+            paramLabel = "s|ms|us|ns|ticks|filetime",
+            description = "The unit of numeric timestamps (default: detected by size, since 1970).")
     @Nullable String unit;
 
     /// The value of an option, whose meaning depends on these options.
@@ -100,7 +100,7 @@ public final class TimeOptions {
         try {
             return new Timestamps(region, unit == null ? null : Timestamps.unit(unit));
         } catch (IllegalArgumentException _) {
-            throw wrong("--time-unit must be s, ms, us or ns: '" + unit + "'");
+            throw wrong("--time-unit must be s, ms, us, ns, ticks or filetime: '" + unit + "'");
         }
     }
 

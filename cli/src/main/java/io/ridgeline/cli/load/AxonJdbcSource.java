@@ -1,5 +1,6 @@
 package io.ridgeline.cli.load;
 
+import io.ridgeline.admin.input.Timestamps;
 import io.ridgeline.admin.input.EventSource;
 import io.ridgeline.admin.input.InputEvent;
 import io.ridgeline.admin.input.InputException;
@@ -47,6 +48,7 @@ public final class AxonJdbcSource implements EventSource {
     private final Connection connection;
     private final String table;
     private final String context;
+    private final Timestamps times;
     private @Nullable ResultSet rows;
 
     /// Connects to the database.
@@ -54,10 +56,12 @@ public final class AxonJdbcSource implements EventSource {
     /// @param password empty if it is in the URL, or not needed
     /// @param table the name as in SQL
     /// @param context the partition key of all events
-    public AxonJdbcSource(String url, String password, String table, String context)
+    /// @param times reads the times, which are text unless someone has changed their column
+    public AxonJdbcSource(String url, String password, String table, String context, Timestamps times)
             throws IOException {
         this.table = table;
         this.context = context;
+        this.times = times;
         connection = new PostgresUrl(url, password, "the source").connect();
     }
 
@@ -150,11 +154,11 @@ public final class AxonJdbcSource implements EventSource {
         };
     }
 
-    private static Instant time(long index, String text) {
+    private Instant time(long index, String text) {
         try {
-            return Instant.parse(text);
-        } catch (DateTimeException _) {
-            throw new InputException(index, "time_stamp is not like 2026-12-24T18:00:00Z: " + text);
+            return times.parse(text);
+        } catch (DateTimeException e) {
+            throw new InputException(index, "time_stamp: " + e.getMessage());
         }
     }
 

@@ -232,7 +232,7 @@ class ImportSourcesIT {
     }
 
     @Test
-    void axonEventsKeepTheOrderOfTheirAggregate() throws SQLException {
+    void axonEventsKeepTheirTimesAndTheOrderOfTheirAggregate() throws SQLException {
         try (TestDatabase database = TestDatabase.start(folder.resolve("postgres"), Map.of())) {
             Map<String, String> settings = database.newSettings();
             String url = settings.get("url") + "?user=postgres";
@@ -242,7 +242,7 @@ class ImportSourcesIT {
                         .execute(
                                 """
                                 CREATE TABLE entries AS
-                                SELECT *, 'Opened' payloadType, '2' payloadRevision, '2020-02-02T02:02:02Z' "timeStamp",
+                                SELECT *, 'Opened' payloadType, '2' payloadRevision, '2020-02-02T02:02:02Z'::timestamptz "timeStamp",
                                     lo_from_bytea(0, '<opened/>') payload, null::bytea metaData
                                 FROM (VALUES (1, 'second', 'a', 2, 'Account'), (2, 'alone', 'alone', 0, null), (51, 'first', 'a', 1, 'Account'))
                                     given (globalIndex, eventIdentifier, aggregateIdentifier, sequenceNumber, type)
@@ -267,6 +267,8 @@ class ImportSourcesIT {
                         "bank[alone]<opened/>",
                         "bank/a[first]<opened/>",
                         "bank/a[second]<opened/>");
+        assertThat(events("bank"))
+                .allMatch(event -> event.created().toString().equals("2020-02-02T02:02:02Z"));
     }
 
     @Test
