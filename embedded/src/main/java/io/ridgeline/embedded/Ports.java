@@ -1,5 +1,8 @@
 package io.ridgeline.embedded;
 
+import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
+import java.util.ArrayList;
+import io.grpc.BindableService;
 import io.grpc.Server;
 import io.grpc.ServerInterceptors;
 import io.grpc.netty.NettyServerBuilder;
@@ -95,7 +98,7 @@ final class Ports implements AutoCloseable {
                 List.of(
                         node.services(),
                         List.of(
-                                new HealthStatusManager().getHealthService(),
+                                healthService(node),
                                 ProtoReflectionServiceV1.newInstance(),
                                 ProtoReflectionService.newInstance()))) {
             services.forEach(each ->
@@ -103,6 +106,19 @@ final class Ports implements AutoCloseable {
                             ServerInterceptors.intercept(each, node.serviceInterceptor())));
         }
         return server.build();
+    }
+
+    private static BindableService healthService(NodeAssembly node) {
+        List<String> names = new ArrayList<>(List.of(HealthStatusManager.SERVICE_NAME_ALL_SERVICES));
+        node.services().forEach(each -> names.add(each.bindService().getServiceDescriptor().getName()));
+        HealthStatusManager statuses = new HealthStatusManager();
+        node.health()
+                .reportTraffic(isWanted -> {
+                    ServingStatus status =
+                            isWanted ? ServingStatus.SERVING : ServingStatus.NOT_SERVING;
+                    names.forEach(name -> statuses.setStatus(name, status));
+                });
+        return statuses.getHealthService();
     }
 
     /// Closes the ports and their connections, as the end of a process does: no answer or notice is

@@ -274,11 +274,12 @@ class AccessIT {
 
     @Test
     void orchestratorsNeedNoLogin() {
-        assertThat(
-                        HealthGrpc.newBlockingStub(channel(""))
-                                .check(HealthCheckRequest.getDefaultInstance())
-                                .getStatus())
-                .isEqualTo(ServingStatus.SERVING);
+        HealthGrpc.HealthBlockingStub health = HealthGrpc.newBlockingStub(channel(""));
+        Awaitility.await()
+                .atMost(Duration.ofMinutes(1))
+                .until(
+                        () -> health.check(HealthCheckRequest.getDefaultInstance()).getStatus(),
+                        ServingStatus.SERVING::equals);
         management().get("/q/health/live").then().statusCode(200);
         management().get("/q/health/ready").then().statusCode(200);
         management().get("/q/health/group/traffic").then().statusCode(200);

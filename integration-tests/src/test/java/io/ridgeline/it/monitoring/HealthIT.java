@@ -117,11 +117,7 @@ class HealthIT {
     @ParameterizedTest
     @ValueSource(strings = {"", "ridgeline.v1.EventStore", "ridgeline.v1.Admin"})
     void grpcHealthReportsServing(String service) {
-        ServingStatus status =
-                HealthGrpc.newBlockingStub(node.channel())
-                        .check(HealthCheckRequest.newBuilder().setService(service).build())
-                        .getStatus();
-        assertThat(status).isEqualTo(ServingStatus.SERVING);
+        Probes.awaitGrpcHealth(node, service, ServingStatus.SERVING);
     }
 
     @Test

@@ -1,5 +1,11 @@
 package io.ridgeline.runtime.node.quarkus;
 
+import jakarta.interceptor.Interceptor;
+import jakarta.enterprise.event.Observes;
+import jakarta.annotation.Priority;
+import io.quarkus.runtime.StartupEvent;
+import io.quarkus.grpc.runtime.health.GrpcHealthStorage;
+import grpc.health.v1.HealthOuterClass.HealthCheckResponse.ServingStatus;
 import io.ridgeline.runtime.node.service.NodeAssembly;
 import io.ridgeline.runtime.node.service.NodeHealth;
 import io.smallrye.health.api.Wellness;
@@ -10,13 +16,28 @@ import org.eclipse.microprofile.health.Liveness;
 import org.eclipse.microprofile.health.Readiness;
 import org.eclipse.microprofile.health.Startup;
 
-/// Hands the checks of [NodeHealth] to SmallRye Health.
+/// Hands the checks of [NodeHealth] to SmallRye Health, and to the health service of gRPC.
 @Singleton
 final class HealthBeans {
     private final NodeHealth health;
 
     HealthBeans(NodeAssembly assembly) {
         health = assembly.health();
+    }
+
+    /// Runs before the node recovers its data. Quarkus has marked all services as serving by then.
+    void onStart(
+            @Observes @Priority(Interceptor.Priority.APPLICATION) StartupEvent event,
+            GrpcHealthStorage grpc) {
+        health.reportTraffic(isWanted -> {
+            ServingStatus status = isWanted ? ServingStatus.SERVING : ServingStatus.NOT_SERVING;
+            grpc.getStatuses()
+                    .forEach((service, old) -> {
+                        if (old != status) {
+                            grpc.setStatus(service, status);
+                        }
+                    });
+        });
     }
 
     @Produces

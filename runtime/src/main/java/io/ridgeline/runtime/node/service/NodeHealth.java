@@ -1,5 +1,7 @@
 package io.ridgeline.runtime.node.service;
 
+import java.util.function.Consumer;
+import java.time.Duration;
 import io.ridgeline.api.v1.HealthFinding;
 import io.ridgeline.api.v1.NodeDetails;
 import io.ridgeline.runtime.monitoring.NodeMonitor;
@@ -12,6 +14,8 @@ import org.eclipse.microprofile.health.HealthCheckResponse;
 
 /// The health checks of a node. Orchestrators use the first three.
 public final class NodeHealth {
+    private static final Duration REPORT_INTERVAL = Duration.ofMillis(200);
+
     private final Node node;
     private final NodeMonitor monitor;
 
@@ -38,8 +42,22 @@ public final class NodeHealth {
     /// {@return the check for load balancers} It is false unless the node is ready, and while
     /// callers should avoid it.
     public HealthCheckResponse traffic() {
-        return response(
-                "preferred", node.isReady() && !node.features().health().isAvoided(), Map.of());
+        return response("preferred", wantsTraffic(), Map.of());
+    }
+
+    /// Reports the result of [#traffic] now, and then several times a second until the node stops.
+    /// The health service of gRPC needs that, since its callers can watch for changes.
+    public void reportTraffic(Consumer<Boolean> listener) {
+        listener.accept(wantsTraffic());
+        node.features()
+                .context()
+                .threads()
+                .timer("grpc-health")
+                .repeat(REPORT_INTERVAL, REPORT_INTERVAL, () -> listener.accept(wantsTraffic()));
+    }
+
+    private boolean wantsTraffic() {
+        return node.isReady() && !node.features().health().isAvoided();
     }
 
     /// {@return the findings of the [NodeMonitor], for people and alerts} It is false if one is
