@@ -84,7 +84,7 @@ public final class Aggregates<S> {
                         return latest(source, cached).aggregate();
                     }
                     return (snapshots == null
-                                    ? catchUp(source, emptyAt(Revision.NONE))
+                                    ? loadWhole(source)
                                     : loadFromSnapshot(source, snapshots))
                             .aggregate();
                 });
@@ -132,7 +132,7 @@ public final class Aggregates<S> {
         if (seen == null) {
             seen =
                     snapshots == null
-                            ? read(source, emptyAt(Revision.NONE), false)
+                            ? read(source, emptyAt(Revision.NONE), false, -1)
                             : loadFromSnapshot(source, snapshots);
         }
         boolean isLatest = false;
@@ -181,6 +181,14 @@ public final class Aggregates<S> {
     private KnownAggregate<S> reloadAfterErasure(Source.OneStream source, long notices) {
         cache.remove(source);
         return catchUp(source, emptyAt(new Revision(0, notices, 0)));
+    }
+
+    /// Asks for the bounds while it reads, since only they reveal that the last events are missing.
+    private KnownAggregate<S> loadWhole(Source.OneStream source) {
+        CompletableFuture<GetBoundsResponse> asked = client.bounds(source);
+        KnownAggregate<S> read = read(source, emptyAt(Revision.NONE), true, -1);
+        GetBoundsResponse bounds = RidgelineClient.await(asked);
+        return read.version() < bounds.getNextVersion() - 1 ? readUpTo(bounds, source, read) : read;
     }
 
     private KnownAggregate<S> emptyAt(Revision revision) {
@@ -242,7 +250,7 @@ public final class Aggregates<S> {
     /// {@return the state after all acknowledged events} Takes one round trip if the known state is
     /// behind.
     private KnownAggregate<S> catchUp(Source.OneStream source, KnownAggregate<S> known) {
-        KnownAggregate<S> read = read(source, known, true);
+        KnownAggregate<S> read = read(source, known, true, -1);
         return read.version() > known.version() ? read : latest(source, known);
     }
 
@@ -260,16 +268,17 @@ public final class Aggregates<S> {
         // A stream is shorter than its state only after a restore or a last-resort repair.
         if (lastVersion < known.version() || !revision.equals(known.revision())) {
             cache.remove(source);
-            return read(source, emptyAt(revision), false);
+            return read(source, emptyAt(revision), false, lastVersion);
         }
         // The client's reads include the end of the bounds from now on.
-        return lastVersion == known.version() ? known : read(source, known, false);
+        return lastVersion == known.version() ? known : read(source, known, false, lastVersion);
     }
 
+    /// @param lastVersion a version that the stream is known to have reached; -1 for none
     private KnownAggregate<S> read(
-            Source.OneStream source, KnownAggregate<S> known, boolean linearizable) {
+            Source.OneStream source, KnownAggregate<S> known, boolean linearizable, long lastVersion) {
         StreamHistory history =
-                new StreamHistory(client, source).from(known.version() + 1).unchecked(linearizable);
+                new StreamHistory(client, source).from(known.version() + 1).unchecked(linearizable).reaching(lastVersion);
         if (allowsTrimmed) {
             history.allowTrimmed();
         }

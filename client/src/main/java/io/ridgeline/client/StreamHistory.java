@@ -30,6 +30,10 @@ public final class StreamHistory implements Iterator<RecordedEvent> {
     private long nextVersion;
     private long endVersion = Long.MAX_VALUE;
     private long trimmedEvents;
+
+    /// The stream is known to have had this version before the last page was asked for.
+    private long knownLastVersion = -1;
+
     private boolean allowsTrimmed;
     private boolean refusesPlaceholders;
     private boolean isLinearizable = true;
@@ -77,6 +81,12 @@ public final class StreamHistory implements Iterator<RecordedEvent> {
         return this;
     }
 
+    /// Fails if the reads end before a version, which they are known to include.
+    StreamHistory reaching(long lastVersion) {
+        knownLastVersion = lastVersion;
+        return this;
+    }
+
     /// {@return the last version that it has returned or passed over} At the end, an append can
     /// expect it.
     public long lastVersion() {
@@ -92,8 +102,10 @@ public final class StreamHistory implements Iterator<RecordedEvent> {
     public boolean hasNext() {
         while (nextVersion < endVersion) {
             RecordedEvent event = page.peek();
-            if (event == null && isLastPage) {
+            if (event == null && isLastPage && checksEnd) {
                 checkEnd();
+            } else if (event == null && isLastPage) {
+                passTrimmed(Math.min(knownLastVersion + 1, endVersion));
                 return false;
             } else if (event == null) {
                 fetch();
@@ -146,21 +158,24 @@ public final class StreamHistory implements Iterator<RecordedEvent> {
         isLastPage = page.size() < PAGE_EVENTS_MAX && bytes < PAGE_BYTES_MAX;
     }
 
-    /// No event reveals a trim of all that were left, which can also cut a page short.
+    /// No event reveals that the last ones are missing, as after a trim of all that were left, or a
+    /// restore without them. If the stream is longer than what was read, another page tells such a
+    /// loss from new appends.
     private void checkEnd() {
-        if (checksEnd) {
-            passTrimmed(client.range(source.stream(), source.partitionKey()).firstVersion());
-            checksEnd = false;
-        }
+        StreamRange range = client.range(source.stream(), source.partitionKey());
+        checksEnd = false;
+        passTrimmed(range.firstVersion());
+        knownLastVersion = range.lastVersion();
+        isLastPage = knownLastVersion < nextVersion;
     }
 
-    /// Continues at the first version that a trim has left, if that is allowed.
+    /// Continues at the first version after a gap, if that is allowed.
     void passTrimmed(long firstVersion) {
         if (firstVersion <= nextVersion) {
             return;
         } else if (!allowsTrimmed) {
             throw new MissingEventsException(
-                    "a trim has deleted versions %d to %d of stream %s; call allowTrimmed() if the later events are enough for its state"
+                    "a trim has deleted versions %d to %d of stream %s, or a restore has lost them; call allowTrimmed() if the other events are enough for its state"
                             .formatted(nextVersion, firstVersion - 1, source.stream()));
         }
         trimmedEvents += firstVersion - nextVersion;

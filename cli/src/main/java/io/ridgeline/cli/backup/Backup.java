@@ -40,6 +40,17 @@ public record Backup(int number, BackupManifest manifest, ByteString checksum) {
         return increment(partition).orElseThrow().getPoint();
     }
 
+    /// {@return the last sequence of a partition that the saved cluster got from a restore; -1 for
+    /// none}
+    long lastRestoredSequence(int partition) {
+        BackupPoint point = point(partition);
+        return point.getAncestorsList().stream()
+                .filter(each -> !each.getCluster().equals(point.getCluster()))
+                .mapToLong(each -> each.getLastSequence())
+                .max()
+                .orElse(-1);
+    }
+
     /// {@return the partitions, with their splits and merges}
     public Lineage lineage() {
         return lineage(points());

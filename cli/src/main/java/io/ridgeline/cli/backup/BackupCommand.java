@@ -57,6 +57,7 @@ public final class BackupCommand {
             })
     static final class Create extends BackupSubcommand {
         @Mixin ServerOptions server = new ServerOptions();
+        @Mixin ConsentOption consent = new ConsentOption();
 
         @Option(
                 names = "--full",
@@ -70,23 +71,25 @@ public final class BackupCommand {
             try (RidgelineClient client = server.connectPatiently(terminal())) {
                 result = BackupWriter.create(client, folder, isFull, counter(progress));
             }
-            progress.close();
             Backup backup = result.backup();
+            CommandTally tally = check(folder, result, progress);
+            progress.close();
+            consent.require(tally, terminal());
             if (common.json) {
                 JsonFields fields = fields(folder, backup);
                 fields.put("copiedEvents", counted());
                 fields.put("silentNodes", result.silentNodes());
                 fields.put("notifiedNodes", result.notifiedNodes());
-                fields.putAll(
-                        CommandTally.of("events are saved", backup.events(), List.of()).fields());
+                fields.putAll(tally.fields());
                 printJson(fields);
                 return;
             }
             printLine(
-                    "backup %d of %s is complete: %,d events, of which %,d are new (%,d bytes%s)"
+                    "backup %d of %s is %s: %,d events, of which %,d are new (%,d bytes%s)"
                             .formatted(
                                     backup.number(),
                                     backup.time(),
+                                    tally.isComplete() ? "complete" : "saved",
                                     backup.events(),
                                     backup.addedEvents(),
                                     backup.addedBytes(),
@@ -102,6 +105,16 @@ public final class BackupCommand {
                         "It has all events, but no time marks from %s; see 'ridgeline status'."
                                 .formatted(String.join(", ", result.silentNodes())));
             }
+        }
+
+        /// Reads the folder as a restore does, unless the writer has seen that nothing is lacking.
+        private static CommandTally check(
+                BackupFolder folder, BackupWriter.Result result, Progress progress) {
+            if (!result.mayLackEvents()) {
+                return CommandTally.of("events are saved", result.backup().events(), List.of());
+            }
+            progress.next("events checked");
+            return CheckedPlan.ofNewest(new BackupChain(folder), progress::add).tally(List.of());
         }
     }
 
@@ -143,7 +156,7 @@ public final class BackupCommand {
     @Command(
             name = "verify",
             description =
-                    "Read all backups in a folder, and check checksums and sequences. Needs no cluster.")
+                    "Check the files of all backups in a folder, and that the newest can be restored. Needs no cluster.")
     static final class Verify extends BackupSubcommand {
         @Mixin ConsentOption consent = new ConsentOption();
 
@@ -173,13 +186,21 @@ public final class BackupCommand {
             }
             progress.printing(() -> consent.require(tally, terminal()));
             Backup newest = chain.newest();
-            CommandTally restored = restores ? restore(chain, progress) : null;
+            progress.next("events checked");
+            CheckedPlan checked = CheckedPlan.ofNewest(chain, progress::add);
+            CommandTally restorable = checked.tally(List.of());
+            progress.printing(() -> consent.require(restorable, terminal()));
+            if (restores) {
+                Path parent = Path.of(terminal().environment("TMPDIR", "/tmp"));
+                TrialRestore.run(checked.plan(), parent, progress);
+            }
             progress.close();
             if (common.json) {
                 JsonFields fields = fields(folder, newest);
                 fields.put("intact", true);
-                if (restored != null) {
-                    fields.put("restore", restored.fields());
+                fields.put("restorable", restorable.isComplete());
+                if (restores) {
+                    fields.put("restore", restorable.fields());
                 }
                 fields.putAll(tally.fields());
                 printJson(fields);
@@ -191,23 +212,12 @@ public final class BackupCommand {
                                         newest.number(),
                                         newest.time(),
                                         newest.events()));
-                if (restored != null) {
+                if (restores) {
                     printLine(
                             "a temporary node has restored %,d events, which equal the backup"
-                                    .formatted(restored.done()));
+                                    .formatted(restorable.done()));
                 }
             }
-        }
-
-        private CommandTally restore(BackupChain chain, Progress progress) throws IOException {
-            progress.next("events checked");
-            CheckedPlan checked =
-                    CheckedPlan.of(RestorePlan.of(chain, chain.newest()), true, progress::add);
-            CommandTally tally = checked.tally(List.of());
-            progress.printing(() -> consent.require(tally, terminal()));
-            TrialRestore.run(
-                    checked.plan(), Path.of(terminal().environment("TMPDIR", "/tmp")), progress);
-            return tally;
         }
     }
 }

@@ -2,6 +2,8 @@ package io.ridgeline.cli.backup;
 
 import static java.util.Objects.requireNonNull;
 
+import java.util.function.Function;
+import io.ridgeline.spi.event.StreamKey;
 import com.google.protobuf.ByteString;
 import io.ridgeline.api.v1.BackupFile;
 import io.ridgeline.api.v1.BackupManifest;
@@ -32,9 +34,16 @@ import org.jspecify.annotations.Nullable;
 
 /// Adds a backup of a running cluster to a folder. It copies only the events that neither earlier
 /// backups nor an interrupted attempt have saved.
+///
+/// A trim after the cut lets the nodes purge events before it, perhaps before they are copied. The
+/// writer then takes a later cut, which includes that trim, and copies the events up to it.
 public final class BackupWriter {
     private static final int FILE_BYTES = 4 << 20;
 
+    /// Each further cut copies only what was written meanwhile, so its race is short.
+    private static final int CUTS_MAX = 50;
+
+    private final RidgelineClient client;
     private final Backups cluster;
     private final Users users;
     private final BackupFolder folder;
@@ -42,28 +51,30 @@ public final class BackupWriter {
     private final @Nullable Backup previous;
     private final int number;
     private final boolean isFull;
-    private final SortedMap<Integer, BackupPoint> points;
     private final FileCodec.Format format;
-
-    /// The sequence in each partition up to which the parts of transactions can follow the cut.
-    private final SortedMap<Integer, Long> lateEnds;
-
     private final LongConsumer progress;
+    private final CopiedPurges purges = new CopiedPurges();
+
+    /// The ends of the partitions in the latest cut.
+    private SortedMap<Integer, BackupPoint> points;
 
     /// A new backup.
     ///
     /// @param silentNodes the nodes whose time marks it lacks
     /// @param notifiedNodes the nodes that know of it
     /// @param usersProblem the reason why it lacks the users; empty if it has them
+    /// @param mayLackEvents whether it has copied purged events without their trims
     public record Result(
             Backup backup,
             List<String> silentNodes,
             List<String> notifiedNodes,
-            String usersProblem) {}
+            String usersProblem,
+            boolean mayLackEvents) {}
 
     private BackupWriter(
             RidgelineClient client, BackupFolder folder, boolean isFull, LongConsumer progress) {
         this.isFull = isFull;
+        this.client = client;
         this.cluster = client.backups();
         this.folder = folder;
         this.progress = progress;
@@ -76,16 +87,12 @@ public final class BackupWriter {
         (previous == null ? chain.unusableNumbers() : List.of(number))
                 .forEach(folder::requireSameKey);
         users = client.users();
-        // Fixed first, however long the copy takes.
         points = BackupCut.of(client);
         // Until the upgrade is finished, the previous release must be able to restore the backup.
         format =
                 points.values().stream().anyMatch(point -> point.getClock() != 0)
                         ? FileCodec.Format.COMPRESSED
                         : FileCodec.Format.FIRST;
-        lateEnds =
-                PartitionTasks.map(
-                        points.keySet(), each -> lateEnd(requireNonNull(points.get(each))));
     }
 
     /// Creates a backup, and returns once it is durable.
@@ -123,19 +130,18 @@ public final class BackupWriter {
     }
 
     private Result write() throws IOException {
-        BackupPoint first = points.firstEntry().getValue();
         if (previous != null) {
-            requireSameCluster(folder, previous, first);
+            requireSameCluster(folder, previous, points.firstEntry().getValue());
         }
+        Map<Integer, PartitionIncrement> increments = copyWithTrims();
+        BackupPoint first = points.firstEntry().getValue();
         Map<String, Long> savedMarks =
                 previous == null ? Map.of() : previous.manifest().getLastMarkMillisMap();
         BackupManifest.Builder manifest =
                 BackupManifest.newBuilder()
                         .setPreviousChecksum(chain.lastChecksum())
                         .putAllLastMarkMillis(savedMarks);
-        manifest.addAllPartitions(
-                PartitionTasks.map(points.keySet(), each -> copy(requireNonNull(points.get(each))))
-                        .values());
+        manifest.addAllPartitions(increments.values());
         List<String> silent =
                 cluster.timeMarks(
                         savedMarks,
@@ -159,7 +165,42 @@ public final class BackupWriter {
             usersProblem = String.valueOf(e.getMessage());
         }
         Backup backup = folder.commit(number, manifest.build(), format);
-        return new Result(backup, silent, notifyNodes(backup), usersProblem);
+        return new Result(backup, silent, notifyNodes(backup), usersProblem, !purges.lackingTrims().isEmpty());
+    }
+
+    /// Copies the events up to the cut, and moves the cut until it includes the trims of all purged
+    /// ones.
+    private Map<Integer, PartitionIncrement> copyWithTrims() {
+        Map<Integer, PartitionIncrement> copied = Map.of();
+        Map<StreamKey, Long> lackingBefore = Map.of();
+        for (int cuts = 1; ; cuts++) {
+            // The parts of transactions can follow the cut up to these sequences.
+            Map<Integer, Long> lateEnds = forEachPoint(this::lateEnd);
+            Map<Integer, PartitionIncrement> earlier = copied;
+            copied = forEachPoint(point -> copy(point, earlier.get(point.getPartition())));
+            Map<StreamKey, Long> lacking = purges.lackingTrims();
+            // If a later cut has brought none of the trims, the cluster does not have them.
+            if (lacking.isEmpty() || lacking.equals(lackingBefore) || cuts == CUTS_MAX) {
+                return withLateParts(copied, lateEnds);
+            }
+            lackingBefore = lacking;
+            points = BackupCut.of(client);
+        }
+    }
+
+    private <T> Map<Integer, T> forEachPoint(Function<BackupPoint, T> task) {
+        return PartitionTasks.map(
+                points.keySet(), each -> task.apply(requireNonNull(points.get(each))));
+    }
+
+    private Map<Integer, PartitionIncrement> withLateParts(
+            Map<Integer, PartitionIncrement> copied, Map<Integer, Long> lateEnds) {
+        return forEachPoint(point ->
+                requireNonNull(copied.get(point.getPartition())).toBuilder()
+                        .addAllLateParts(
+                                copyLateParts(
+                                        point, requireNonNull(lateEnds.get(point.getPartition()))))
+                        .build());
     }
 
     private List<String> notifyNodes(Backup backup) {
@@ -171,10 +212,20 @@ public final class BackupWriter {
         }
     }
 
-    private PartitionIncrement copy(BackupPoint point) {
+    /// @param earlier the files up to an earlier cut of this backup
+    private PartitionIncrement copy(BackupPoint point, @Nullable PartitionIncrement earlier) {
         List<EventFile> files = keptFiles(point);
         int kept = files.size();
-        boolean hasLeftovers = false;
+        boolean hasLeftovers = earlier != null;
+        if (earlier != null) {
+            if (earlier.getPoint().getHistory() != point.getHistory()) {
+                throw new BackupException(
+                        Code.BACKUP_MISMATCH,
+                        "partition %d was recovered during the backup; repeat the command"
+                                .formatted(point.getPartition()));
+            }
+            files.addAll(earlier.getFilesList());
+        }
         while (BackupChain.nextSequence(files) <= point.getLastSequence()) {
             long first = BackupChain.nextSequence(files);
             String path =
@@ -198,12 +249,10 @@ public final class BackupWriter {
                 .setPoint(point)
                 .setKeptFiles(kept)
                 .addAllFiles(files.subList(kept, files.size()))
-                .addAllLateParts(copyLateParts(point))
                 .build();
     }
 
-    private List<BackupFile> copyLateParts(BackupPoint point) {
-        long last = requireNonNull(lateEnds.get(point.getPartition()));
+    private List<BackupFile> copyLateParts(BackupPoint point, long last) {
         LateParts picker = new LateParts();
         List<BackupFile> files = new ArrayList<>();
         for (long next = point.getLastSequence() + 1; next <= last; ) {
@@ -325,8 +374,12 @@ public final class BackupWriter {
     private Optional<EventFile> leftover(BackupPoint point, String path, long first) {
         try {
             var content = folder.read(path, TransactionPage.parser());
-            return Optional.of(describe(content.file(), content.message()))
-                    .filter(file -> file.getFirstSequence() == first && clusterHas(point, file));
+            EventFile file = describe(content.file(), content.message());
+            if (file.getFirstSequence() != first || !clusterHas(point, file)) {
+                return Optional.empty();
+            }
+            purges.note(content.message().getTransactionsList());
+            return Optional.of(file);
         } catch (BackupException missingOrDamaged) {
             return Optional.empty();
         }
@@ -352,6 +405,7 @@ public final class BackupWriter {
         }
         progress.accept(next - first);
         TransactionPage page = content.build();
+        purges.note(page.getTransactionsList());
         return describe(folder.write(path, page, format), page);
     }
 

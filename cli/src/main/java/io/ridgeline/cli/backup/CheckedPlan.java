@@ -21,6 +21,11 @@ record CheckedPlan(RestorePlan plan, RestoreGaps gaps, IncompleteTransactions cu
         return new CheckedPlan(completed.refilling(gaps), gaps, new IncompleteTransactions(open));
     }
 
+    /// {@return the plan for all events of the newest backup}
+    static CheckedPlan ofNewest(BackupChain chain, LongConsumer progress) {
+        return of(RestorePlan.of(chain, chain.newest()), true, progress);
+    }
+
     /// @param others further shortfalls, of unknown size
     CommandTally tally(List<CommandTally.Shortfall> others) {
         List<CommandTally.Shortfall> missing = cut.missingEvents();

@@ -84,6 +84,7 @@ public final class RestoreCommand extends BackupSubcommand {
         IncompleteTransactions cut;
         CommandTally tally;
         boolean isPaused;
+        long lostEarlier;
         Optional<UserRestore> users = UserRestore.of(chain);
         if (addsUsers && users.isEmpty()) {
             throw chain.notFound(
@@ -102,6 +103,7 @@ public final class RestoreCommand extends BackupSubcommand {
             CheckedPlan checked = CheckedPlan.of(plan, position == null, progress::add);
             plan = checked.plan();
             cut = checked.cut();
+            lostEarlier = checked.gaps().lostEarlier();
             tally = checked.tally(unusableBackups(chain, plan));
             if (!dryRun) {
                 progress.printing(() -> consent.require(tally, terminal()));
@@ -123,6 +125,13 @@ public final class RestoreCommand extends BackupSubcommand {
                                         BackupException.Code.BACKUP_DAMAGED.name(),
                                         path
                                                 + " is damaged, but other backups have its events; run 'ridgeline backup verify'"));
+        if (lostEarlier > 0) {
+            terminal()
+                    .warn(
+                            ConsentOption.INCOMPLETE,
+                            "%,d events cannot be read, as in the saved cluster, which was restored without them"
+                                    .formatted(lostEarlier));
+        }
         print(plan, tally, cut, users, isPaused);
         if (dryRun) {
             terminal().flush();

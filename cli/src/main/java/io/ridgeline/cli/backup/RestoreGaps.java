@@ -1,5 +1,6 @@
 package io.ridgeline.cli.backup;
 
+import org.jspecify.annotations.Nullable;
 import io.ridgeline.api.forms.ReservedNames;
 import io.ridgeline.api.v1.EventFile;
 import io.ridgeline.api.v1.StoredTransaction;
@@ -32,14 +33,17 @@ public final class RestoreGaps {
 
     private final RestorePlan plan;
 
-    /// The result of the last restored trim of each stream.
-    private final Map<StreamKey, Long> firstVersions = new HashMap<>();
+    private final SavedTrims trims = new SavedTrims();
+
+    /// Also has the trims after the end of the plan. Read on first use.
+    private @Nullable SavedTrims trimsOfBackup;
 
     private final Map<TransactionTag, Parts> open = new LinkedHashMap<>();
     private final Set<Part> withoutContent = new LinkedHashSet<>();
     private final Map<Place, EventKey> erasedLater = new LinkedHashMap<>();
     private boolean hasErased;
     private long purgedEvents;
+    private long lostEarlier;
     private String examplePurged = "";
 
     /// A file of a partition.
@@ -104,8 +108,7 @@ public final class RestoreGaps {
                     .forEach(sequence -> erasedLater.remove(new Place(part.partition(), sequence)));
             return;
         } else if (transaction.isTrim()) {
-            firstVersions.merge(
-                    Trim.of(transaction).stream(), Trim.firstVersion(transaction), Math::max);
+            trims.note(transaction);
             return;
         }
         Optional<TransactionTag> tag = LateParts.tagOf(transaction);
@@ -180,7 +183,7 @@ public final class RestoreGaps {
         for (Part part : withoutContent) {
             refilled.transactions(part.partition(), part.file()).stream()
                     .filter(each -> each.getLastSequence() <= plan.lastSequence(part.partition()))
-                    .forEach(this::notePurged);
+                    .forEach(each -> notePurged(part.partition(), each));
             for (Transaction transaction :
                     open.isEmpty() ? List.<Transaction>of() : transactions(part)) {
                 Events first = transaction.firstEvent();
@@ -198,14 +201,32 @@ public final class RestoreGaps {
                                 || each.getValue().keys().size() >= each.getKey().events());
     }
 
-    private void notePurged(StoredTransaction stored) {
+    private void notePurged(int partition, StoredTransaction stored) {
         Transaction transaction = Transaction.parse(stored.getPayload().asReadOnlyByteBuffer());
         for (Events event = transaction.events(); event.next(); ) {
-            if (isLacking(transaction, event) && purgedEvents++ == 0) {
+            if (!trims.isLacking(transaction, event)) {
+                continue;
+            }
+            if (wasLostEarlier(partition, transaction, event)) {
+                lostEarlier++;
+            } else if (purgedEvents++ == 0) {
                 examplePurged =
                         "version %d of stream '%s'".formatted(event.version(), event.stream());
             }
         }
+    }
+
+    /// {@return whether the saved cluster lacked a purged event from its beginning} It was then
+    /// restored without the event, which its operator has accepted. Only a trim can purge an event
+    /// after that.
+    private boolean wasLostEarlier(int partition, Transaction transaction, Events event) {
+        if (event.sequence() > plan.backup().lastRestoredSequence(partition)) {
+            return false;
+        }
+        if (trimsOfBackup == null) {
+            trimsOfBackup = plan.trimsOfBackup();
+        }
+        return trimsOfBackup.isLacking(transaction, event);
     }
 
     /// {@return the number of purged events in a transaction that no restored trim deletes}
@@ -213,16 +234,9 @@ public final class RestoreGaps {
         Transaction transaction = Transaction.parse(stored.getPayload().asReadOnlyByteBuffer());
         long count = 0;
         for (Events event = transaction.events(); event.next(); ) {
-            count += isLacking(transaction, event) ? 1 : 0;
+            count += trims.isLacking(transaction, event) ? 1 : 0;
         }
         return count;
-    }
-
-    private boolean isLacking(Transaction transaction, Events event) {
-        return event.isPurged()
-                && event.version()
-                        >= firstVersions.getOrDefault(
-                                transaction.streams().get(event.streamPlace()), 0L);
     }
 
     /// {@return the restored events whose erasure, with its notices, follows the end of the plan}
@@ -248,6 +262,12 @@ public final class RestoreGaps {
     /// {@return one of these events, for a message}
     public String examplePurged() {
         return examplePurged;
+    }
+
+    /// {@return the number of further events that nobody could read, and that the saved cluster
+    /// lacked, too}
+    long lostEarlier() {
+        return lostEarlier;
     }
 
     /// {@return the transactions that lack events, with the partition key of each one that is

@@ -96,6 +96,19 @@ public final class RestorePlan {
         return chain.copies().read(backup.point(partition), file);
     }
 
+    /// {@return all trims in the backup, also those after the end of the plan} Reads all its files.
+    SavedTrims trimsOfBackup() {
+        SavedTrims trims = new SavedTrims();
+        for (BackupPoint point : backup.points()) {
+            for (EventFile file : chain.files(backup, point.getPartition())) {
+                for (StoredTransaction each : saved(point.getPartition(), file)) {
+                    trims.note(Transaction.parse(each.getPayload().asReadOnlyByteBuffer()));
+                }
+            }
+        }
+        return trims;
+    }
+
     /// {@return the erasures to apply, which include those after the end of the plan}
     FolderErasures erasures() {
         return chain.erasures();

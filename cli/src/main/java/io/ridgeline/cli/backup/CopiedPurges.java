@@ -1,0 +1,40 @@
+package io.ridgeline.cli.backup;
+
+import io.ridgeline.api.v1.StoredTransaction;
+import io.ridgeline.spi.event.Events;
+import io.ridgeline.spi.event.StreamKey;
+import io.ridgeline.spi.event.Transaction;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/// Finds the events that a running backup has copied without their content, because a trim after
+/// its cut has let the node purge them. Thread-safe.
+final class CopiedPurges {
+    private final SavedTrims trims = new SavedTrims();
+    private final Map<StreamKey, Long> lastPurgedVersions = new ConcurrentHashMap<>();
+
+    void note(List<StoredTransaction> copied) {
+        for (StoredTransaction each : copied) {
+            Transaction transaction = Transaction.parse(each.getPayload().asReadOnlyByteBuffer());
+            trims.note(transaction);
+            for (Events event = transaction.events(); event.next(); ) {
+                if (event.isPurged()) {
+                    lastPurgedVersions.merge(
+                            transaction.streams().get(event.streamPlace()),
+                            event.version(),
+                            Math::max);
+                }
+            }
+        }
+    }
+
+    /// {@return the last purged version of each stream whose trim was not copied} Call it while
+    /// nothing is being copied.
+    Map<StreamKey, Long> lackingTrims() {
+        lastPurgedVersions
+                .entrySet()
+                .removeIf(each -> !trims.isNeeded(each.getKey(), each.getValue()));
+        return Map.copyOf(lastPurgedVersions);
+    }
+}
