@@ -13,7 +13,8 @@ public final class RetentionClock {
     /// Clocks agree if they differ by at most this much, and a larger step is a jump.
     public static final long TOLERANCE_MICROS = 600_000_000L;
 
-    /// The longest downtime that a single node believes.
+    /// The longest downtime that a node believes. Its peers are no proof, since all of them may have
+    /// started with the same wrong time.
     public static final long DOWNTIME_MICROS_MAX = 86_400_000_000L;
 
     /// The state that outlasts a restart.
@@ -68,7 +69,7 @@ public final class RetentionClock {
         }
         long wall = agreed.getAsLong();
         State before = state == null ? new State(wall, 0, 0) : state;
-        long jump = jump(wall - before.wall, running, nodes);
+        long jump = jump(wall - before.wall, running);
         long lead = before.lead + jump;
         long jumpedTo = jump != 0 ? wall : before.jumpedTo;
         jumpedAt = jump != 0 || !isRunning ? running : jumpedAt;
@@ -82,9 +83,9 @@ public final class RetentionClock {
     }
 
     /// {@return the part of a step of the wall clock that is not known to have passed}
-    private long jump(long step, long running, int nodes) {
+    private long jump(long step, long running) {
         if (!isRunning) {
-            return step < 0 || (nodes == 1 && step > DOWNTIME_MICROS_MAX) ? step : 0;
+            return step < 0 || step > DOWNTIME_MICROS_MAX ? step : 0;
         }
         long excess = step - (running - readAt);
         return Math.abs(excess) > TOLERANCE_MICROS ? excess : 0;

@@ -26,9 +26,14 @@ class RetentionClockTest {
     }
 
     @Test
-    void aMajorityIsBelievedAfterAnyDowntime() {
+    void aLongDowntimeIsDoubtedAlsoIfAMajorityAgrees() {
         assertThat(clock.read(List.of(0L, START + 9 * DAY, START + 9 * DAY), 3, 0, 0))
-                .isEqualTo(new RetentionClock.Reading(START + 9 * DAY, 0, 0));
+                .isEqualTo(new RetentionClock.Reading(START + 9 * DAY, 9 * DAY, 0));
+    }
+
+    @Test
+    void aShortDowntimeIsBelieved() {
+        assertThat(clock.read(List.of(0L, START + DAY, START + DAY), 3, 0, 0).lead()).isZero();
     }
 
     @Test

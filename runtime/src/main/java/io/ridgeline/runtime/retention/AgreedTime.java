@@ -23,6 +23,7 @@ final class AgreedTime {
     private final SharedClock clocks;
     private final boolean trustsJumps;
     private final Supplier<EventStorage> storage;
+    private final RunningTime running = RunningTime.ofThisMachine();
     private @Nullable RetentionClock clock;
     private RetentionClock.@Nullable State saved;
 
@@ -53,7 +54,7 @@ final class AgreedTime {
                 clock.read(
                         clocks.walls(),
                         clocks.nodes(),
-                        System.nanoTime() / 1_000,
+                        running.micros(),
                         trustsJumps ? clocks.ownWallMicros() : confirmedMicros);
         RetentionClock.State state = clock.state();
         if (state != null
