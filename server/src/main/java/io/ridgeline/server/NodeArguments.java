@@ -15,11 +15,13 @@ import java.util.stream.Stream;
 ///
 /// @param properties configuration keys from `-D` and other options
 /// @param dryRun whether `storage repair` changes nothing
+/// @param isCopy whether `storage repair` takes the data for an old copy
 /// @param partitions the partitions whose votes `storage repair` restores
 /// @param allPartitions whether it restores the votes of all partitions
 record NodeArguments(
         SortedMap<String, String> properties,
         boolean dryRun,
+        boolean isCopy,
         SortedSet<PartitionId> partitions,
         boolean allPartitions) {
     private static final Pattern PORT = Pattern.compile("\\d{1,5}");
@@ -40,6 +42,10 @@ record NodeArguments(
             throw new UsageException(
                     "--dry-run and --partitions are only for `ridgeline storage repair`");
         }
+        boolean isCopy = arguments.has("--restored-copy");
+        if (isCopy && arguments.command() != ServerCommand.STORAGE_REPAIR) {
+            throw new UsageException("--restored-copy is only for `ridgeline storage repair`");
+        }
         boolean all = false;
         SortedSet<PartitionId> partitions = new TreeSet<>();
         for (String list : arguments.values("--partitions")) {
@@ -52,6 +58,7 @@ record NodeArguments(
         return new NodeArguments(
                 arguments.properties("--data", "--host", "--port", "--management-port", "--node"),
                 dryRun,
+                isCopy,
                 partitions,
                 all);
     }

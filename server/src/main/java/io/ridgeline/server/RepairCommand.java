@@ -15,6 +15,7 @@ final class RepairCommand {
                 StorageRepair.run(
                         configuration,
                         line.dryRun(),
+                        line.isCopy(),
                         partition -> line.allPartitions() || line.partitions().contains(partition));
         for (Finding finding : report.findings()) {
             System.out.println(json ? json(finding) : text(finding, line.dryRun()));
@@ -23,7 +24,7 @@ final class RepairCommand {
             System.out.printf(
                     "%d partitions checked, %d with problems%s%n",
                     report.partitions(),
-                    report.findings().size(),
+                    report.findings().stream().map(Finding::partition).distinct().count(),
                     line.dryRun() ? "; nothing was changed" : "");
         }
         return 0;
@@ -56,6 +57,14 @@ final class RepairCommand {
                                             + finding.history();
                     case LEFT_TO_OTHERS ->
                             "other nodes will repair the replica on this node once it runs";
+                    case VOTE_REVOKED ->
+                            "the replica on this node %s only after it has caught up"
+                                    .formatted(dryRun ? "would vote" : "votes");
+                    case FORKED ->
+                            dryRun
+                                    ? "positions beyond its end would be refused"
+                                    : "positions beyond its end are refused; history "
+                                            + finding.history();
                 };
         return "partition " + finding.partition() + ": " + done + " (" + finding.reason() + ")";
     }

@@ -32,6 +32,7 @@ public final class ServerSyntax {
                     --config FILE           configuration file (conf/ridgeline.properties)
                     -Dkey=value             set any key; `config show` lists them
                     --dry-run               storage repair: change nothing, only report
+                    --restored-copy         storage repair: the data is a snapshot or copy; run this before it starts
                     --partitions N,N,…|all  storage repair: restore their votes; first read "Damaged data"
                                             in docs/operating/repair.md
                     --json                  print results and errors as JSON, one object per line

@@ -267,10 +267,15 @@ public record Configuration(
     /// {@return the payload with the time at which it is appended} Its successors in the log, and
     /// those of the children, get later times (O11).
     public ByteBuffer encode(NodeClock clock) {
+        return logVersion < Protocol.COMMIT_TIMES ? encode() : encodeAt(clock.assign(1));
+    }
+
+    /// {@return the payload with a time, if its log version has one}
+    ByteBuffer encodeAt(long time) {
         ByteBuffer payload = encode();
         return logVersion < Protocol.COMMIT_TIMES
                 ? payload
-                : payload.putLong(payload.limit() - Long.BYTES, clock.assign(1));
+                : payload.putLong(payload.limit() - Long.BYTES, time);
     }
 
     /// {@return the time in a payload; 0 if it has none}

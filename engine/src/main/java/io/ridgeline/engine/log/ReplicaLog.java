@@ -172,7 +172,8 @@ public final class ReplicaLog {
     private void truncateAfter(long index) {
         if (index < watermark.index()) {
             throw violation(
-                    "would drop " + (index + 1) + " at or below the watermark " + watermark);
+                    "would drop " + (index + 1) + " at or below the watermark " + watermark)
+                    .asDivergence();
         }
         long count = lastIndex - index;
         log.truncateAfter(index);
@@ -213,7 +214,8 @@ public final class ReplicaLog {
         if (!holds(previous)) {
             if (previous.index() <= watermark.index()) {
                 throw violation(
-                        "coordinator has " + previous + " at or below our watermark " + watermark);
+                        "coordinator has " + previous + " at or below our watermark " + watermark)
+                        .asDivergence();
             }
             return Applied.CONFLICT;
         }

@@ -32,15 +32,6 @@ import org.jspecify.annotations.Nullable;
 ///    [Fork]. This single entry decides the recovery, so a crash cannot leave it half done.
 /// 3. Once the entry is durable, the replica starts again in the new history, and takes over (F2).
 public final class Recovery {
-    /// The start of 2026. Histories count the seconds from then on.
-    private static final long ORIGIN_SECONDS = 1_767_225_600;
-
-    /// Leaves room for further recoveries after one with a clock that was far ahead.
-    private static final int SECONDS_MAX = 1_900_000_000;
-
-    /// More than the members of a partition.
-    private static final int RANKS = 16;
-
     /// Keeps the new epochs above those that the lost replicas may have reached.
     private static final long EPOCH_STEP = 100_000;
 
@@ -161,14 +152,9 @@ public final class Recovery {
         }
     }
 
-    /// {@return a history above all known ones}
-    ///
-    /// It grows with the time, so that a survivor that was itself given up cannot return and fence
-    /// its successor. It differs between members, so that one of two simultaneous recoveries wins.
     private int nextHistory(long timeMillis) {
-        int seconds = Math.clamp(timeMillis / 1_000 - ORIGIN_SECONDS, 0, SECONDS_MAX);
         int rank = log.memberships().nodes().headSet(host.self()).size();
-        return Math.max(seconds, replica.highestHistory() + RANKS) / RANKS * RANKS + rank;
+        return Fork.nextHistory(replica.highestHistory(), timeMillis, rank);
     }
 
     /// A sync has succeeded while the replica is stopped.

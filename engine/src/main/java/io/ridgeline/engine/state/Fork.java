@@ -13,6 +13,25 @@ import java.util.List;
 /// @param reason the operator's explanation; may be empty
 public record Fork(
         int oldHistory, int newHistory, long lastSequence, long timeMillis, String reason) {
+    /// The start of 2026. Histories count the seconds from then on.
+    private static final long ORIGIN_SECONDS = 1_767_225_600;
+
+    /// Leaves room for further recoveries after one with a clock that was far ahead.
+    private static final int SECONDS_MAX = 1_900_000_000;
+
+    /// More than the members of a partition.
+    private static final int RANKS = 16;
+
+    /// {@return a history above all known ones}
+    ///
+    /// It grows with the time, so that a survivor that was itself given up cannot return and fence
+    /// its successor. It differs between members, so that one of two simultaneous recoveries wins.
+    ///
+    /// @param rank the place of this node among the members
+    public static int nextHistory(int highestKnown, long timeMillis, int rank) {
+        int seconds = Math.clamp(timeMillis / 1_000 - ORIGIN_SECONDS, 0, SECONDS_MAX);
+        return Math.max(seconds, highestKnown + RANKS) / RANKS * RANKS + rank;
+    }
 
     /// {@return the last sequence up to which positions of a history are valid in the current one;
     /// −1 if no forks lead from one to the other} (F4)

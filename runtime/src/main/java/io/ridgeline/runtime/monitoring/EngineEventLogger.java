@@ -1,5 +1,6 @@
 package io.ridgeline.runtime.monitoring;
 
+import io.ridgeline.engine.ProtocolViolation;
 import io.ridgeline.engine.context.EngineEvent;
 import io.ridgeline.engine.state.Role;
 import io.ridgeline.runtime.thread.TimerThread;
@@ -115,6 +116,15 @@ final class EngineEventLogger {
                             "writing to the disk failed, and this node has stopped writing: "
                                     + e.reason()
                                     + "; fix the cause, then restart the node");
+            case EngineEvent.Violation e
+                    when e.cause() instanceof ProtocolViolation found && found.isDivergence() ->
+                    error(
+                            "this node has acknowledged events of {} that the other nodes have lost, so"
+                                    + " it stops there and keeps them; if one of them was started from"
+                                    + " a copy of its volume, see"
+                                    + " docs/operating/repair.md#a-copy-of-a-volume, and otherwise"
+                                    + " please report it: "
+                                    + found.getMessage());
             case EngineEvent.Violation e ->
                     error(
                             "internal error, {} stopped on this node; please report it: "

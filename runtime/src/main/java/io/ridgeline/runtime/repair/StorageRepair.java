@@ -1,5 +1,7 @@
 package io.ridgeline.runtime.repair;
 
+import java.util.UUID;
+import io.ridgeline.engine.log.RestoredCopy;
 import io.ridgeline.engine.log.RestoredVote;
 import io.ridgeline.runtime.cluster.ClusterRecord;
 import io.ridgeline.runtime.cluster.PersistentNodeState;
@@ -24,10 +26,12 @@ import java.util.function.Predicate;
 ///
 /// Partitions without other replicas give up the entries that cannot be read. Partitions with other
 /// replicas are normally rebuilt from those, as long as enough of them vote. Here, only the votes
-/// of the partitions that the operator names are restored.
+/// of the partitions that the operator names are restored. Data that the operator calls a copy is
+/// treated as a [RestoredCopy].
 public final class StorageRepair {
     private final NodeId self;
     private final boolean dryRun;
+    private final boolean isCopy;
     private final Predicate<PartitionId> restored;
     private final List<Finding> findings = new ArrayList<>();
     private int checked;
@@ -35,7 +39,7 @@ public final class StorageRepair {
     /// The result of a repair, or of a dry run.
     ///
     /// @param partitions the number of partitions that were checked
-    /// @param findings one for each partition with a problem
+    /// @param findings one for each problem of a partition
     public record Report(int partitions, List<Finding> findings) {
         public Report {
             findings = List.copyOf(findings);
@@ -59,29 +63,35 @@ public final class StorageRepair {
         /// The replica on this node votes again.
         VOTE_RESTORED,
         /// None: other replicas will repair or rebuild this one once the node runs.
-        LEFT_TO_OTHERS
+        LEFT_TO_OTHERS,
+        /// The replica is an old copy, and votes again once the others have brought it up to date.
+        VOTE_REVOKED,
+        /// The only replica is an old copy, and continues in a new history.
+        FORKED
     }
 
-    private StorageRepair(NodeId self, boolean dryRun, Predicate<PartitionId> restored) {
+    private StorageRepair(NodeId self, boolean dryRun, boolean isCopy, Predicate<PartitionId> restored) {
         this.self = self;
         this.dryRun = dryRun;
+        this.isCopy = isCopy;
         this.restored = restored;
     }
 
     /// Repairs the data folder of a configuration.
     ///
     /// @param dryRun whether to change nothing and only report
+    /// @param isCopy whether the data is an old copy, such as a snapshot of its volume
     /// @param restored the partitions whose votes are restored; must be the same on all of their
     ///   nodes
     /// @throws StorageException if a running node uses the data, or if it cannot be read at all
     public static Report run(
-            NodeConfiguration configuration, boolean dryRun, Predicate<PartitionId> restored) {
+            NodeConfiguration configuration, boolean dryRun, boolean isCopy, Predicate<PartitionId> restored) {
         EventStorage storage =
                 configuration
                         .provider(ProviderKind.STORAGE, EventStorageProvider.class)
                         .call((provider, context) -> provider.repair(context, dryRun));
         try (storage) {
-            StorageRepair repair = new StorageRepair(configuration.node(), dryRun, restored);
+            StorageRepair repair = new StorageRepair(configuration.node(), dryRun, isCopy, restored);
             return PersistentNodeState.storedRecord(storage, configuration.dataFolder())
                     .map(record -> repair.run(storage, record))
                     .orElseGet(() -> new Report(0, List.of()));
@@ -95,6 +105,9 @@ public final class StorageRepair {
             for (PartitionId partition : logs.partitions()) {
                 checked++;
                 repair(partition, logs.open(partition), sole.contains(partition));
+            }
+            if (isCopy && !dryRun) {
+                logs.sync();
             }
         }
         return new Report(checked, findings);
@@ -123,6 +136,20 @@ public final class StorageRepair {
                             log.state(),
                             "damaged entries: " + ranges);
         }
+        if (isCopy) {
+            secureCopy(partition, log, isSole);
+        }
+    }
+
+    private void secureCopy(PartitionId partition, PartitionLog log, boolean isSole) {
+        int history = log.state().hardState().history();
+        if (!dryRun && isSole) {
+            history = RestoredCopy.fork(log, self, System.currentTimeMillis());
+        } else if (!dryRun) {
+            RestoredCopy.revokeVote(log, UUID.randomUUID());
+        }
+        Action action = isSole ? Action.FORKED : Action.VOTE_REVOKED;
+        findings.add(new Finding(partition, action, 0, history, "restored from a copy"));
     }
 
     private void add(
