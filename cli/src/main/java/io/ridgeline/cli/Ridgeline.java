@@ -1,5 +1,6 @@
 package io.ridgeline.cli;
 
+import java.util.Locale;
 import io.ridgeline.cli.backup.BackupCommand;
 import io.ridgeline.cli.backup.RestoreCommand;
 import io.ridgeline.cli.bench.BenchCommand;
@@ -118,6 +119,8 @@ public final class Ridgeline implements Runnable, Supplier<Terminal> {
 
     /// Runs the process.
     public static void main(String[] arguments) {
+        // Messages are English, and some are stored or parsed, so numbers have ASCII digits.
+        Locale.setDefault(Locale.Category.FORMAT, Locale.ROOT);
         if (System.getProperty("org.graalvm.nativeimage.imagecode") != null) {
             // A native executable would have to unpack Netty's library first, which takes longer
             // than most commands.

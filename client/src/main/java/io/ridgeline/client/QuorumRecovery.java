@@ -138,7 +138,7 @@ public final class QuorumRecovery {
         StringBuilder state = new StringBuilder();
         for (RecoveryPlan.Step step : steps) {
             LogEnd end = log(step.partition(), step.node()).getEnd();
-            state.append("%s %d@%d;".formatted(step, end.getIndex(), end.getEpoch()));
+            state.append(step + " " + end.getIndex() + "@" + end.getEpoch() + ";");
         }
         try {
             byte[] hash =

@@ -1,5 +1,6 @@
 package io.ridgeline.server;
 
+import java.util.Locale;
 import io.quarkus.runtime.Quarkus;
 import io.quarkus.runtime.annotations.QuarkusMain;
 import io.ridgeline.admin.json.JsonFields;
@@ -39,6 +40,8 @@ public final class Main {
 
     /// Runs a command. The exit code is 0 for success, 1 for an error, and 2 for invalid arguments.
     public static void main(String... args) {
+        // Messages are English, and some are stored or parsed, so numbers have ASCII digits.
+        Locale.setDefault(Locale.Category.FORMAT, Locale.ROOT);
         List<String> arguments = List.of(args);
         boolean json = arguments.contains("--json");
         Utf8Text.encodeOutput();

@@ -33,11 +33,11 @@ final class CommandsBenchTable {
                                     "%,.0f".formatted(result.perSecond()),
                                     "%,d".formatted(result.p50Micros()),
                                     "%,d".formatted(result.p99Micros()),
-                                    "%.0f".formatted(row.ridgeline().eventsPerLoad())));
+                                    "%,.0f".formatted(row.ridgeline().eventsPerLoad())));
             CommandsRow.Turn postgres = row.postgres();
             if (postgres != null) {
                 cells.add("%,.0f".formatted(postgres.result().perSecond()));
-                cells.add("%.2f".formatted(row.ratio()));
+                cells.add("%,.2f".formatted(row.ratio()));
             }
             table.row(cells.toArray());
         }

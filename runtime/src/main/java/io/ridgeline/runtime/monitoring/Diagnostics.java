@@ -48,7 +48,7 @@ public final class Diagnostics {
     private static String versions() {
         StringBuilder text =
                 new StringBuilder(
-                        "ridgeline=%s\ncommit=%s\nprotocol=%d-%d\nprocessors=%d\n"
+                        "ridgeline=%s\ncommit=%s\nprotocol=%s-%s\nprocessors=%s\n"
                                 .formatted(
                                         NodeVersion.release().version(),
                                         NodeVersion.release().commit(),
