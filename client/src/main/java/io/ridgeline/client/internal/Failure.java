@@ -104,7 +104,7 @@ public record Failure(
         } else if (message.contains("PKIX path")) {
             return "the server's certificate is not from an authority that this client trusts";
         } else if (message.startsWith("Network closed") || message.contains("reset by peer")) {
-            return "the server closed the connection; if it uses TLS, this client must do so, too";
+            return "the server closed the connection; it may have stopped, or, if it uses TLS, this client must do so, too";
         }
         return message;
     }

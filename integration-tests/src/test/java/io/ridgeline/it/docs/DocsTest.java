@@ -95,6 +95,9 @@ class DocsTest {
         Set<ErrorCode> codes = EnumSet.allOf(ErrorCode.class);
         codes.removeAll(Set.of(ErrorCode.ERROR_CODE_UNSPECIFIED, ErrorCode.UNRECOGNIZED));
         assertThat(codes).allSatisfy(code -> assertThat(page).contains("\n| `" + code + "` |"));
+        assertThat(io.ridgeline.client.ErrorCode.values())
+                .filteredOn(code -> !code.name().equals("UNRECOGNIZED"))
+                .allSatisfy(code -> assertThat(page).contains("\n| `" + code + "` |"));
     }
 
     @Test
