@@ -1,6 +1,6 @@
 # Builds Ridgeline from the sources, and an image with it: docker build -t ridgeline .
-ARG JDK=eclipse-temurin:25-jdk
-ARG JRE=eclipse-temurin:25-jre
+ARG JDK=eclipse-temurin:25-jdk-noble
+ARG JRE=eclipse-temurin:25-jre-noble
 
 FROM $JDK AS build
 RUN apt-get update && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends maven
