@@ -1,6 +1,7 @@
 package io.ridgeline.spi.storage;
 
 import io.ridgeline.spi.PartitionId;
+import java.util.List;
 import java.util.SortedSet;
 
 /// A group of partitions that share log files and syncs. All methods belong to one thread, the
@@ -98,6 +99,27 @@ public interface LogBucket extends AutoCloseable {
     /// space after them.
     default long appendBytesFree() {
         return clientBytesFree();
+    }
+
+    /// {@return the part of [#clientBytesFree] that events from other replicas may take}
+    ///
+    /// It should be more than [#appendBytesFree], since a trim reaches a follower only after all
+    /// events before it, but leave the space that the background work needs to delete and erase. By
+    /// default there is no such limit, and only a full disk refuses them.
+    default long replicatedBytesFree() {
+        return Long.MAX_VALUE;
+    }
+
+    /// {@return the background work that is postponed for lack of space, in words for an operator,
+    /// such as "merging the index"} Any thread may ask, and it must not block.
+    default List<String> workWithoutSpace() {
+        return List.of();
+    }
+
+    /// {@return whether the owner is blocked in a call that waits for disk space} Any thread may
+    /// ask, and it must be cheap. The server then refuses appends without asking the owner.
+    default boolean isBlockedByFullDisk() {
+        return false;
     }
 
     /// Saves everything that is saved lazily, and closes the files. Unsynced changes may be lost.

@@ -83,7 +83,7 @@ final class BlockErasure implements SegmentErasure {
         DiskFile file = parts.folder().disk().open(segment.path(parts.folder().path()), false);
         BlockErasure erasure = null;
         try {
-            PackedFile packed = PackedFile.openOrThrow(file::read, segment.salt());
+            PackedFile packed = PackedFile.openOrThrow(file, segment.salt());
             if (packed != null) {
                 erasure = new BlockErasure(parts, segment, request, targets, file, packed);
             }

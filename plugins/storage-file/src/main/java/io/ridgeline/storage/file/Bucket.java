@@ -57,6 +57,7 @@ final class Bucket implements LogBucket {
     private final SegmentCompactor segmentCompactor;
     private final ErasureProgress erasureProgress;
     private final BucketEraser eraser;
+    private final IndexMaintenance indexMaintenance;
     private final Maintenance maintenance;
     private final Watermarks watermarks;
     private final DeletionCopies deletions;
@@ -99,14 +100,18 @@ final class Bucket implements LogBucket {
         manifest.segments().forEach(segments::add);
         this.entries = new EntryReader(segments);
         manifest.repairs().forEach(entries::addRepair);
+        Headroom headroom =
+                new Headroom(folder.disk(), options.segmentBytes(), this::indexErasureBytes);
         this.preallocator =
                 new SegmentPreallocator(
                         folder,
                         segments,
                         options.segmentBytes(),
+                        headroom,
                         () -> storageIds.get().getLeastSignificantBits());
         this.reserve =
-                new DiskReserve(folder.disk(), preallocator, options.segmentBytes(), logs::size);
+                new DiskReserve(
+                        folder.disk(), preallocator, options.segmentBytes(), headroom, logs::size);
         this.writer = new LogWriter(preallocator, reserve, this::segmentHeader);
         this.index =
                 new BucketIndex(
@@ -147,17 +152,22 @@ final class Bucket implements LogBucket {
                                 () -> syncedEnd,
                                 segmentCompactor::sizeChanged),
                         this::indexIsDamaged);
+        this.indexMaintenance = new IndexMaintenance(folder, compactor, headroom, indexLock);
         this.maintenance =
                 new Maintenance(
                         folder,
                         preallocator,
-                        compactor,
+                        indexMaintenance,
                         segmentCompactor,
                         eraser,
-                        indexLock,
+                        headroom,
                         () -> syncedEnd);
         this.watermarks = new Watermarks(folder.disk(), folder.path(), watermarkChange);
         reserveLogIds(manifest.dropped().ids().length());
+    }
+
+    private long indexErasureBytes() {
+        return compactor.erasureBytes();
     }
 
     private long openSegment() {
@@ -435,7 +445,7 @@ final class Bucket implements LogBucket {
             trimmedSpace.drop(unusedLogIds());
             segmentCompactor.drop(unusedLogIds());
         }
-        maintenance.limitIndexMemory();
+        indexMaintenance.limitMemory();
     }
 
     @Override
@@ -473,6 +483,7 @@ final class Bucket implements LogBucket {
                 sync();
             } catch (Disk.FullException e) {
                 // Nothing has changed, and the eraser asks again.
+                eraser.onRollWithoutSpace();
             } catch (IOException e) {
                 throw fail(e);
             }
@@ -506,7 +517,7 @@ final class Bucket implements LogBucket {
 
     /// Lets the next start rebuild the index.
     void indexIsDamaged() {
-        maintenance.indexIsDamaged();
+        indexMaintenance.onDamage();
     }
 
     @Override
@@ -517,6 +528,16 @@ final class Bucket implements LogBucket {
     @Override
     public long appendBytesFree() {
         return reserve.appendBytesFree(writer);
+    }
+
+    @Override
+    public long replicatedBytesFree() {
+        return reserve.replicatedBytesFree(writer);
+    }
+
+    @Override
+    public List<String> workWithoutSpace() {
+        return maintenance.workWithoutSpace();
     }
 
     @Override

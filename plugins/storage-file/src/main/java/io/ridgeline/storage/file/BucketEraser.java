@@ -33,6 +33,7 @@ final class BucketEraser implements AutoCloseable {
 
     private volatile long retryAt;
     private volatile long blockingSegment;
+    private volatile boolean lacksSpace;
 
     // Only for the owner.
     private boolean hasErasures;
@@ -99,6 +100,8 @@ final class BucketEraser implements AutoCloseable {
         isRemovalWanted &= next.hasDroppedLogs();
         if (hasErasures || isRemovalWanted) {
             request = next;
+        } else {
+            lacksSpace = false;
         }
         hasErasures |= isEarly;
     }
@@ -112,6 +115,17 @@ final class BucketEraser implements AutoCloseable {
         }
         rollAt = disk.nanoTime() + ROLL_INTERVAL_NANOS;
         return true;
+    }
+
+    /// Notes that the disk has no space for the segment after the open one.
+    void onRollWithoutSpace() {
+        lacksSpace = true;
+    }
+
+    /// {@return whether the work was interrupted for lack of space, and is not done yet; any thread
+    /// may ask}
+    boolean lacksSpace() {
+        return lacksSpace;
     }
 
     /// {@return whether [#step] has work to do; any thread may ask}
@@ -155,6 +169,7 @@ final class BucketEraser implements AutoCloseable {
             }
             fail(e.getMessage());
         } catch (IOException e) {
+            lacksSpace = e instanceof Disk.FullException;
             fail(e.getMessage());
         }
         return false;
@@ -165,6 +180,7 @@ final class BucketEraser implements AutoCloseable {
         blockingSegment = running.blockingSegment();
         if (running.isDone()) {
             failures = 0;
+            lacksSpace = false;
             close();
         }
         return hasWorked;

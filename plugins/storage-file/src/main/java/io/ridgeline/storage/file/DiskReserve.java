@@ -25,28 +25,29 @@ final class DiskReserve {
     /// would use up the rest. So the free space is also checked as the log grows.
     private static final int CHECKS_PER_SEGMENT = 8;
 
-    /// Appends stop while the next segment can still be preallocated. So there is room for trims
-    /// and for the copy of a segment even if another program takes the free space.
-    private static final int HEADROOM_SEGMENTS = 3;
-
-    private static final long HEADROOM_BYTES_MIN = 4 << 20;
-
-    /// The headroom takes at most one of this many bytes of a small disk.
-    private static final int HEADROOM_SHARE = 8;
-
     private final Disk disk;
     private final SegmentPreallocator preallocator;
     private final int segmentBytes;
+    private final Headroom headroom;
     private final IntSupplier partitions;
     private boolean isFull;
     private long usableBytes;
     private long checkedAt;
     private long checkedEnd;
-    private long headroomBytes;
+
+    // The parts of the headroom at the last check.
+    private long segmentsHeadroomBytes;
+    private long followerHeadroomBytes;
+    private long indexHeadroomBytes;
 
     /// @param partitions the number of partitions in the bucket
     DiskReserve(
-            Disk disk, SegmentPreallocator preallocator, int segmentBytes, IntSupplier partitions) {
+            Disk disk,
+            SegmentPreallocator preallocator,
+            int segmentBytes,
+            Headroom headroom,
+            IntSupplier partitions) {
+        this.headroom = headroom;
         this.disk = disk;
         this.preallocator = preallocator;
         this.segmentBytes = segmentBytes;
@@ -97,7 +98,9 @@ final class DiskReserve {
         long now = disk.nanoTime();
         boolean isDue = checkedAt == 0 || now - checkedAt > CHECK_INTERVAL_NANOS;
         boolean hasGrown = writer.writtenEnd() - checkedEnd > segmentBytes / CHECKS_PER_SEGMENT;
-        if (isDue || hasGrown || usableBytes < 3L * segmentBytes + 2 * headroomBytes) {
+        long lowBytes = 3L * segmentBytes + 2 * segmentsHeadroomBytes + indexHeadroomBytes;
+        if (isDue || hasGrown || usableBytes < lowBytes) {
+            indexHeadroomBytes = headroom.forIndex();
             checkedEnd = writer.writtenEnd();
             try {
                 usableBytes = disk.usableBytes();
@@ -108,10 +111,8 @@ final class DiskReserve {
         if (isDue) {
             checkedAt = now == 0 ? 1 : now;
             isFull = false;
-            headroomBytes =
-                    Math.min(
-                            Math.max(HEADROOM_BYTES_MIN, (long) HEADROOM_SEGMENTS * segmentBytes),
-                            disk.totalBytes() / HEADROOM_SHARE);
+            segmentsHeadroomBytes = headroom.forSegments();
+            followerHeadroomBytes = headroom.forSegmentsAtFollower();
         }
         long unallocated = isFull ? 0 : Math.max(0, usableBytes - SMALL_FILE_BYTES);
         return Math.max(0, clientBytesFree(writer, unallocated));
@@ -120,7 +121,15 @@ final class DiskReserve {
     /// {@return the part of [#clientBytesFree] that leaves the headroom for deleting}
     long appendBytesFree(LogWriter writer) {
         long free = clientBytesFree(writer);
-        return Math.clamp(usableBytes - headroomBytes, 0, free);
+        return Math.clamp(usableBytes - segmentsHeadroomBytes - indexHeadroomBytes, 0, free);
+    }
+
+    /// {@return the part of [#clientBytesFree] that leaves the space for one rewrite} The allocated
+    /// space of the open segment is of no use to a rewrite, so it counts in any case.
+    long replicatedBytesFree(LogWriter writer) {
+        long free = clientBytesFree(writer);
+        long spare = usableBytes - followerHeadroomBytes - indexHeadroomBytes;
+        return Math.clamp(Math.max(spare, writer.bytesAllocated()), 0, free);
     }
 
     /// Gives the next segment's space back if the disk lacks some for a rewrite. Any thread may

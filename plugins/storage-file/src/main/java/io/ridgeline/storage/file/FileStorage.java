@@ -13,6 +13,7 @@ import io.ridgeline.storage.file.disk.MirroredFile;
 import io.ridgeline.storage.file.index.SpareTables;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -107,6 +108,9 @@ public final class FileStorage implements EventStorage {
         AutoCloseable lock = lock(disk);
         boolean opened = false;
         try {
+            if (isRepair && isFormatLost(disk)) {
+                restoreFormat(disk);
+            }
             checkFormat(disk, true);
             disk.makeFolder(VALUES);
             disk.syncFolder("");
@@ -160,9 +164,13 @@ public final class FileStorage implements EventStorage {
     static void checkFormat(Disk disk, boolean create) throws IOException {
         @Nullable ByteBuffer format = ChecksummedFile.read(disk, FORMAT);
         if (format == null) {
-            if (disk.exists(FORMAT) || !disk.list(VALUES).isEmpty()) {
+            if (isFormatLost(disk)) {
                 throw new StorageException(
-                        Kind.UNKNOWN_VERSION, "the file " + FORMAT + " cannot be read");
+                        Kind.UNKNOWN_VERSION,
+                        "the file "
+                                + FORMAT
+                                + " cannot be read; restore it, or run `ridgeline storage repair`"
+                                + " of the newest release that has used this data");
             }
             if (create) {
                 ByteBuffer version = ByteBuffer.allocate(4).putInt(0, FORMAT_VERSION);
@@ -176,6 +184,28 @@ public final class FileStorage implements EventStorage {
                     "the data has format version %d, but this version of Ridgeline reads only %d to %d"
                             .formatted(format.getInt(0), FORMAT_VERSION, PACKED_FORMAT_VERSION));
         }
+    }
+
+    private static boolean isFormatLost(Disk disk) throws IOException {
+        return ChecksummedFile.read(disk, FORMAT) == null
+                && (disk.exists(FORMAT) || !valueNames(disk).isEmpty());
+    }
+
+    /// The lost version is unknown, so the highest one keeps older releases from misreading data.
+    private static void restoreFormat(Disk disk) throws IOException {
+        raiseFormat(disk, PACKED_FORMAT_VERSION);
+    }
+
+    /// {@return the names of the values of which a copy exists} Other files are not the storage's.
+    static List<String> valueNames(Disk disk) throws IOException {
+        return disk.list(VALUES).stream()
+                .map(name ->
+                        name.endsWith(MirroredFile.COPY)
+                                ? name.substring(0, name.length() - MirroredFile.COPY.length())
+                                : name)
+                .filter(NAME.asMatchPredicate())
+                .distinct()
+                .toList();
     }
 
     /// {@return whether the data has a format version, or a higher one}

@@ -1,13 +1,10 @@
 package io.ridgeline.storage.file;
 
-import io.ridgeline.storage.file.disk.ChecksummedFile;
 import io.ridgeline.storage.file.disk.Disk;
-import io.ridgeline.storage.file.index.DamagedIndexException;
-import io.ridgeline.storage.file.index.IndexCompactor;
 import io.ridgeline.storage.file.manifest.BucketFolder;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.util.concurrent.locks.Lock;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +12,9 @@ import org.jspecify.annotations.Nullable;
 /// The background work of a bucket: it preallocates the next segment, compacts the index and the
 /// segments, and destroys erased content. It has its own thread, except on a simulated disk, where
 /// the bucket's owner does the work.
+///
+/// Each kind of work asks for its space first. If it does not fit, it waits without holding up the
+/// others. On a disk that is nearly full, the work that frees space goes first.
 final class Maintenance implements AutoCloseable {
     /// The name of a file that makes the next start rebuild the index.
     static final String REBUILD_INDEX = "rebuild-index";
@@ -28,41 +28,35 @@ final class Maintenance implements AutoCloseable {
     private final BucketFolder folder;
     private final Disk disk;
     private final SegmentPreallocator preallocator;
-    private final IndexCompactor compactor;
+    private final IndexMaintenance index;
     private final SegmentCompactor segmentCompactor;
 
     private final BucketEraser eraser;
-
-    /// Guards the index compactor.
-    private final Lock indexLock;
-
+    private final Headroom headroom;
     private final LongSupplier syncedEnd;
 
     /// The end of the log when the last step began. Only for the thread that does the work.
     private long endAtLastStep;
 
-    private volatile long retryAt;
-    private volatile boolean isWaiting;
     private volatile boolean closed;
-    private volatile boolean isIndexDamaged;
     private @Nullable Thread thread;
 
     /// @param syncedEnd the location before which all batches are synced
     Maintenance(
             BucketFolder folder,
             SegmentPreallocator preallocator,
-            IndexCompactor compactor,
+            IndexMaintenance index,
             SegmentCompactor segmentCompactor,
             BucketEraser eraser,
-            Lock indexLock,
+            Headroom headroom,
             LongSupplier syncedEnd) {
         this.syncedEnd = syncedEnd;
         this.eraser = eraser;
-        this.indexLock = indexLock;
+        this.headroom = headroom;
         this.folder = folder;
         this.disk = folder.disk();
         this.preallocator = preallocator;
-        this.compactor = compactor;
+        this.index = index;
         this.segmentCompactor = segmentCompactor;
     }
 
@@ -70,14 +64,11 @@ final class Maintenance implements AutoCloseable {
     ///
     /// @return whether the caller should call again
     boolean step() {
-        if (isPaused()) {
-            return disk.hasThreads() && eraser.isUnfinished();
-        }
         if (!disk.hasThreads()) {
             return work();
         }
         if (preallocator.isDue()
-                || compactor.isDue()
+                || index.isDue()
                 || segmentCompactor.isDue()
                 || eraser.isDue()) {
             wakeThread();
@@ -86,12 +77,22 @@ final class Maintenance implements AutoCloseable {
         return eraser.isUnfinished();
     }
 
-    private boolean isPaused() {
-        if (closed || (isWaiting && disk.nanoTime() - retryAt < 0)) {
-            return true;
+    /// {@return the work that waits for disk space; any thread may ask}
+    List<String> workWithoutSpace() {
+        List<String> work = new ArrayList<>();
+        if (eraser.lacksSpace()) {
+            work.add("erasing");
         }
-        isWaiting = false;
-        return false;
+        if (segmentCompactor.lacksSpace()) {
+            work.add("compacting segments");
+        }
+        if (index.flushLacksSpace()) {
+            work.add("writing the index");
+        }
+        if (index.mergeLacksSpace()) {
+            work.add("merging the index");
+        }
+        return work;
     }
 
     private void wakeThread() {
@@ -111,11 +112,12 @@ final class Maintenance implements AutoCloseable {
 
     private void run() {
         while (!closed) {
-            boolean hasMore = !isPaused() && work();
-            if (hasMore || closed) {
+            if (work() || closed) {
                 continue;
             }
-            if (segmentCompactor.waitsForTime()) {
+            if (!workWithoutSpace().isEmpty()) {
+                LockSupport.parkNanos(this, RETRY_NANOS);
+            } else if (segmentCompactor.waitsForTime()) {
                 // Segments also grow old while nothing is written, and nobody wakes this thread.
                 LockSupport.parkNanos(this, segmentCompactor.searchInterval().toNanos());
             } else {
@@ -131,15 +133,23 @@ final class Maintenance implements AutoCloseable {
         long end = syncedEnd.getAsLong();
         int pauseFactor = end == endAtLastStep ? 1 : BUSY_PAUSE_FACTOR;
         endAtLastStep = end;
-        if (prepareWrites()) {
-            boolean isUrgent =
-                    preallocator.isDue() || eraser.isDue() || !compactor.canMergeSlowly();
+        boolean hasCompacted = isNearlyFull() && compactSegments();
+        if (!hasCompacted && prepareWrites()) {
+            boolean isUrgent = preallocator.isDue() || eraser.isDue() || !index.canMergeSlowly();
             pauseFactor = isUrgent ? 0 : pauseFactor;
-        } else if (!compactSegments()) {
+        } else if (!hasCompacted && !compactSegments()) {
             return false;
         }
         rest(pauseFactor * (disk.nanoTime() - startedAt));
         return true;
+    }
+
+    private boolean isNearlyFull() {
+        try {
+            return disk.usableBytes() < headroom.bytes() + headroom.forSegments();
+        } catch (IOException e) {
+            return true;
+        }
     }
 
     private boolean compactSegments() {
@@ -155,63 +165,8 @@ final class Maintenance implements AutoCloseable {
         }
     }
 
-    /// Flushes the index in the owner's thread if the background cannot keep up. This backpressure
-    /// limits the memory that events with many tags take.
-    void limitIndexMemory() {
-        if (compactor.isFlushOverdue() && !isPaused()) {
-            compactIndex();
-        }
-    }
-
     private boolean prepareWrites() {
-        try {
-            return preallocator.step() || compactIndex();
-        } catch (IOException e) {
-            pause();
-            return false;
-        }
-    }
-
-    private boolean compactIndex() {
-        indexLock.lock();
-        try {
-            return !isIndexDamaged && compactor.step();
-        } catch (IOException e) {
-            pause();
-            return false;
-        } catch (DamagedIndexException e) {
-            compactor.abandonMerge();
-            indexIsDamaged();
-            return false;
-        } finally {
-            indexLock.unlock();
-        }
-    }
-
-    /// Waits after a failure. Usually the disk is full. Until there is space, allocated segments
-    /// and the index in memory suffice.
-    private void pause() {
-        indexLock.lock();
-        try {
-            compactor.abandonMerge();
-        } finally {
-            indexLock.unlock();
-        }
-        retryAt = disk.nanoTime() + RETRY_NANOS;
-        isWaiting = true;
-    }
-
-    /// Lets the next start rebuild the index. Any thread may call it.
-    void indexIsDamaged() {
-        if (isIndexDamaged) {
-            return;
-        }
-        isIndexDamaged = true;
-        try {
-            ChecksummedFile.replace(disk, folder.path(), REBUILD_INDEX, ByteBuffer.allocate(0));
-        } catch (IOException e) {
-            // The next process finds the damage again.
-        }
+        return preallocator.step() || index.step();
     }
 
     @Override
@@ -233,7 +188,7 @@ final class Maintenance implements AutoCloseable {
             }
         }
         eraser.close();
-        compactor.close();
+        index.close();
         segmentCompactor.close();
         preallocator.close();
     }

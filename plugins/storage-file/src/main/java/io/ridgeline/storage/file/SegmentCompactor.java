@@ -45,6 +45,7 @@ final class SegmentCompactor implements AutoCloseable {
     private volatile boolean mayPack;
     private volatile long searchAt;
     private volatile long retryAt;
+    private volatile boolean lacksSpace;
     private volatile @Nullable SegmentRewrite rewrite;
 
     /// The last segment that the present search for old ones has passed.
@@ -81,6 +82,11 @@ final class SegmentCompactor implements AutoCloseable {
         return mayPack;
     }
 
+    /// {@return whether no segment was rewritten since one did not fit; any thread may ask}
+    boolean lacksSpace() {
+        return lacksSpace;
+    }
+
     /// {@return whether a segment is being rewritten, which nobody else may change then}
     boolean hasSegment() {
         return rewrite != null;
@@ -97,9 +103,12 @@ final class SegmentCompactor implements AutoCloseable {
     }
 
     private boolean isRewriteDue() {
-        boolean isCheckDue = trimmed.hasLogs() && checkedEnd < openSegment();
-        return (unsaved.get() != null || rewrite != null || hasDroppedEntries() || isCheckDue)
+        return (unsaved.get() != null || rewrite != null || hasDroppedEntries() || isCheckDue())
                 && disk.nanoTime() - retryAt >= 0;
+    }
+
+    private boolean isCheckDue() {
+        return trimmed.hasLogs() && checkedEnd < openSegment();
     }
 
     private boolean isSearchDue() {
@@ -133,6 +142,7 @@ final class SegmentCompactor implements AutoCloseable {
         } catch (IOException e) {
             // Usually the disk has no space for the copy.
             close();
+            lacksSpace = e instanceof Disk.FullException;
             retryAt = disk.nanoTime() + RETRY_NANOS;
             return false;
         }
@@ -146,7 +156,8 @@ final class SegmentCompactor implements AutoCloseable {
             unsaved.compareAndSet(logIds, null);
         } else if (rewrite != null) {
             continueRewrite(rewrite);
-        } else if (hasDroppedEntries()) {
+        } else if (hasDroppedEntries() && !(lacksSpace && isCheckDue())) {
+            // After a copy that did not fit, one that is mostly trimmed may, and makes room.
             beginWithDropped(folder.manifest().dropped());
         } else {
             beginMostTrimmed();
@@ -164,6 +175,7 @@ final class SegmentCompactor implements AutoCloseable {
         } catch (IntactSegment.IrregularException | CompressionException _) {
             irregular.add(current.number());
         }
+        lacksSpace = false;
         close();
     }
 

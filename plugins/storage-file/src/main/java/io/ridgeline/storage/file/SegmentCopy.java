@@ -31,8 +31,18 @@ final class SegmentCopy implements AutoCloseable {
     /// @param formatVersion the version that a release needs to read it
     void replace(Manifest.Segment segment, int formatVersion) throws IOException {
         FileStorage.raiseFormat(folder.disk(), formatVersion);
+        keepAge(segment);
         segments.replace(segment, folder.path(NAME));
         folder.disk().syncFolder(folder.path());
+    }
+
+    /// The age of a segment decides when it is packed, and a rewrite must not postpone that.
+    private void keepAge(Manifest.Segment segment) {
+        try {
+            folder.disk().copyAge(segment.path(folder.path()), folder.path(NAME));
+        } catch (IOException e) {
+            // Some file systems refuse to set times. The segment is only packed later then.
+        }
     }
 
     /// Deletes the file unless it has replaced a segment.

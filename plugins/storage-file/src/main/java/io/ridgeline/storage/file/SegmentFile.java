@@ -45,7 +45,7 @@ final class SegmentFile {
     SegmentFile(DiskFile file, long salt) {
         PackedFile found = null;
         try {
-            found = PackedFile.openOrThrow(file::read, salt);
+            found = PackedFile.openOrThrow(file, salt);
         } catch (IOException _) {
             // The rest of a plain segment may be readable. The next read finds out again.
             isInDoubt = true;

@@ -91,7 +91,7 @@ final class SegmentPacking implements SegmentRewrite {
     }
 
     private void begin() throws IOException {
-        PackedFile packed = PackedFile.open(original::read, segment.salt());
+        PackedFile packed = PackedFile.open(original, segment.salt());
         source = packed == null ? new Batches() : new Blocks(packed);
         double kept = 1 - size.freeableShare(parts.trimmed().estimate(segment.number()));
         parts.reserve().makeRoom((long) (kept * size.storedBytes()), folder.path(SegmentCopy.NAME));

@@ -23,6 +23,7 @@ final class SegmentPreallocator implements AutoCloseable {
     private final Disk disk;
     private final SegmentFileCache segments;
     private final int segmentBytes;
+    private final Headroom headroom;
     private final LongSupplier salts;
     private @Nullable OpenSegment next;
     private boolean isInManifest;
@@ -34,7 +35,12 @@ final class SegmentPreallocator implements AutoCloseable {
     /// @param segments the files that readers use, to which each segment is added
     /// @param salts the source of salts for new segments
     SegmentPreallocator(
-            BucketFolder folder, SegmentFileCache segments, int segmentBytes, LongSupplier salts) {
+            BucketFolder folder,
+            SegmentFileCache segments,
+            int segmentBytes,
+            Headroom headroom,
+            LongSupplier salts) {
+        this.headroom = headroom;
         this.folder = folder;
         this.disk = folder.disk();
         this.segments = segments;
@@ -62,23 +68,31 @@ final class SegmentPreallocator implements AutoCloseable {
 
     /// Allocates a piece of the next segment.
     ///
-    /// @return false if there was nothing to do
-    synchronized boolean step() throws IOException {
+    /// @return false if there was nothing to do, or the disk has refused it
+    synchronized boolean step() {
         if (!isDue()) {
             return false;
         }
-        if (disk.usableBytes() < 2L * segmentBytes) {
-            // The open segment needs the rest of the space.
-            pause();
-            return false;
+        try {
+            // The open segment and the background work need the rest of the space.
+            if (disk.usableBytes() >= 2L * segmentBytes + headroom.forIndex()) {
+                allocatePiece();
+                return true;
+            }
+        } catch (IOException e) {
+            // The writer allocates the segment when it needs it, and then meets any lasting error.
         }
+        pause();
+        return false;
+    }
+
+    private void allocatePiece() throws IOException {
         isPaused = false;
         OpenSegment segment = next(segmentBytes);
         segment.allocate(Math.min(segment.capacity(), segment.allocatedEnd() + STEP_BYTES));
         segment.sync();
         allocatedBytes = segment.allocatedEnd();
         isReady = segment.isAllocated();
-        return true;
     }
 
     private void pause() {

@@ -31,7 +31,7 @@ record SegmentSize(boolean isPacked, long storedBytes, long contentBytes, long u
             throws IOException {
         try (DiskFile file = folder.disk().openForReading(segment.path(folder.path()))) {
             long size = file.size();
-            PackedFile packed = PackedFile.open(file::read, segment.salt());
+            PackedFile packed = PackedFile.open(file, segment.salt());
             if (packed == null) {
                 return new SegmentSize(false, size, size, 0);
             }

@@ -56,10 +56,8 @@ final class StorageVerifier {
     private VerificationReport run() throws IOException {
         FileStorage.checkFormat(disk, false);
         resolveLocalizedNames();
-        for (String name : disk.list(FileStorage.VALUES)) {
-            if (!name.endsWith(".new") && !name.endsWith(MirroredFile.COPY)) {
-                verifyValue(name);
-            }
+        for (String name : FileStorage.valueNames(disk)) {
+            verifyValue(name);
         }
         for (String name : disk.list("")) {
             if (name.startsWith(FileStorage.BUCKET_PREFIX)) {

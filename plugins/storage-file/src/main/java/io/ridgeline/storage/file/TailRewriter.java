@@ -75,7 +75,7 @@ final class TailRewriter {
                 try (DiskFile file =
                         CompactedFile.open(disk, segment.path(folder.path()), segment.salt())) {
                     return !(file instanceof CompactedFile)
-                            && PackedFile.open(file::read, segment.salt()) == null;
+                            && PackedFile.open(file, segment.salt()) == null;
                 }
             }
         }

@@ -25,6 +25,10 @@ public interface Disk {
         return Duration.ZERO;
     }
 
+    /// Makes a file that nobody writes any more as old as another one, or nearly so. The change
+    /// need not survive a power cut.
+    default void copyAge(String from, String to) throws IOException {}
+
     /// {@return the sorted names in a folder; empty if the folder does not exist}
     List<String> list(String folder) throws IOException;
 

@@ -17,6 +17,7 @@ import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -95,6 +96,16 @@ public final class RealDisk implements Disk {
     public Duration age(String path) throws IOException {
         return Duration.between(
                 Files.getLastModifiedTime(root.resolve(path)).toInstant(), Instant.now());
+    }
+
+    /// The file becomes a second younger, because tools such as rsync skip a file whose size and
+    /// time have not changed.
+    @Override
+    public void copyAge(String from, String to) throws IOException {
+        Instant time = Files.getLastModifiedTime(root.resolve(from)).toInstant().plusSeconds(1);
+        if (time.isBefore(Instant.now())) {
+            Files.setLastModifiedTime(root.resolve(to), FileTime.from(time));
+        }
     }
 
     @Override

@@ -35,6 +35,9 @@ public final class IndexCompactor implements AutoCloseable {
     /// it.
     private static final int LARGE_RUN_FLUSHES = 40;
 
+    /// The usual size of all rows of an event in a run.
+    private static final int POSTING_BYTES = 40;
+
     private final BucketFolder folder;
     private final Disk disk;
     private final BucketIndex index;
@@ -99,9 +102,35 @@ public final class IndexCompactor implements AutoCloseable {
         index.setRuns(opened);
     }
 
-    /// {@return whether [#step] has work to do; any thread may ask}
-    public boolean isDue() {
-        return merger != null || isFlushDue(openSegment.getAsLong()) || !mergeable().isEmpty();
+    /// {@return whether the index in memory should be flushed; any thread may ask}
+    public boolean isFlushDue() {
+        return isFlushDue(openSegment.getAsLong());
+    }
+
+    /// {@return whether [#merge] has work to do; any thread may ask}
+    public boolean isMergeDue() {
+        return merger != null || !mergeable().isEmpty();
+    }
+
+    /// {@return an estimate of the size of the next flush; any thread may ask}
+    public long flushBytes() {
+        return (long) POSTING_BYTES * index.bufferedPostings();
+    }
+
+    /// {@return the space that the next merge needs}
+    public long mergeBytes() {
+        return fileBytes(mergeable());
+    }
+
+    /// {@return the space that an erasure needs to flush the index and to copy any one run; any
+    /// thread may ask}
+    public long erasureBytes() {
+        long flushed = flushBytes();
+        return flushed + index.runs().stream().mapToLong(SortedRun::fileBytes).reduce(flushed, Math::max);
+    }
+
+    private static long fileBytes(List<SortedRun> runs) {
+        return runs.stream().mapToLong(SortedRun::fileBytes).sum();
     }
 
     /// {@return whether terms arrive faster than they are flushed; any thread may ask}
@@ -124,12 +153,9 @@ public final class IndexCompactor implements AutoCloseable {
                 || (postings > 0 && segment - folder.manifest().scanFrom() > SEGMENTS_BEHIND_MAX);
     }
 
-    /// Does a piece of work.
-    ///
-    /// @return false if there was nothing to do
-    public boolean step() throws IOException {
-        long segment = openSegment.getAsLong();
-        return (isFlushDue(segment) && flush(segment)) || merge();
+    /// Flushes up to the segment that is being written, see [#flush(long)].
+    public boolean flush() throws IOException {
+        return flush(openSegment.getAsLong());
     }
 
     /// Writes the confirmed entries that are in memory to a new run.
@@ -218,7 +244,10 @@ public final class IndexCompactor implements AutoCloseable {
         }
     }
 
-    private boolean merge() throws IOException {
+    /// Does a piece of a merge, or begins one.
+    ///
+    /// @return false if there was nothing to do
+    public boolean merge() throws IOException {
         SortedRunMerger current = merger;
         if (current == null) {
             List<SortedRun> runs = mergeable();
@@ -244,6 +273,9 @@ public final class IndexCompactor implements AutoCloseable {
     SortedRunMerger newMerger(
             List<SortedRun> runs, IntPredicate logsInUse, SortedRunMerger.RowFilter filter)
             throws IOException {
+        if (disk.usableBytes() < fileBytes(runs)) {
+            throw new Disk.FullException("no space to rewrite the index of " + folder.path());
+        }
         long entries = runs.stream().mapToLong(run -> run.entries.rowCount()).sum();
         RunFormat format =
                 new RunFormat(isDense, entries >= (long) LARGE_RUN_FLUSHES * flushEvents);
@@ -301,7 +333,8 @@ public final class IndexCompactor implements AutoCloseable {
         return index.runs();
     }
 
-    boolean isMerging() {
+    /// {@return whether a merge is under way}
+    public boolean isMerging() {
         return merger != null;
     }
 
@@ -324,7 +357,7 @@ public final class IndexCompactor implements AutoCloseable {
                 .forEach(number -> used.addAll(SortedRun.paths(folder.path(), number)));
         List<String> unused =
                 disk.list(folder.path()).stream()
-                        .filter(name -> name.startsWith(SortedRun.PREFIX))
+                        .filter(SortedRun::isFileName)
                         .map(folder::path)
                         .filter(path -> !used.contains(path))
                         .toList();

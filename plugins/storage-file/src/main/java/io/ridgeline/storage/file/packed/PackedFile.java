@@ -1,6 +1,7 @@
 package io.ridgeline.storage.file.packed;
 
 import io.ridgeline.storage.file.disk.ByteSource;
+import io.ridgeline.storage.file.disk.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -49,12 +50,19 @@ public final class PackedFile {
         this.firstKeys = firstKeys;
     }
 
-    /// {@return null if the segment is not packed, or if both copies of its label or root are
-    /// damaged}
-    public static @Nullable PackedFile open(ByteSource file, long salt) {
-        Label label = Label.decode(readOrEmpty(file, 0, Label.BYTES), salt);
+    /// {@return null if the segment is not packed, or if its tables cannot be found}
+    public static @Nullable PackedFile open(DiskFile file, long salt) throws IOException {
+        return open(file::read, file.size(), salt);
+    }
+
+    private static @Nullable PackedFile open(ByteSource file, long size, long salt) {
+        ByteBuffer start = readOrEmpty(file, 0, Label.BYTES);
+        Label label = Label.decode(start, salt);
         if (label == null) {
             label = Label.decode(readOrEmpty(file, Label.COPY_DISTANCE, Label.BYTES), salt);
+        }
+        if (label == null && !isOtherKindOfSegment(start, salt)) {
+            label = LabelSearch.find(file, size, salt);
         }
         for (int copy = 0; copy < 2 && label != null; copy++) {
             ByteBuffer root = readOrEmpty(file, label.rootAt(copy), label.rootBytes());
@@ -67,11 +75,18 @@ public final class PackedFile {
         return null;
     }
 
-    /// Does the same, but does not take a file that cannot be read at the moment for one that is
+    /// The header of a plain segment has its salt at offset 16, and the label of a compacted one at
+    /// offset 8.
+    private static boolean isOtherKindOfSegment(ByteBuffer start, long salt) {
+        return start.limit() == Label.BYTES
+                && (start.getLong(2 * Long.BYTES) == salt || start.getLong(Long.BYTES) == salt);
+    }
+
+    /// Like [#open(DiskFile, long)], but does not take a file that cannot be read at the moment for one that is
     /// not packed.
     ///
     /// @throws IOException if no copy is intact, and one could not be read
-    public static @Nullable PackedFile openOrThrow(ByteSource file, long salt) throws IOException {
+    public static @Nullable PackedFile openOrThrow(DiskFile file, long salt) throws IOException {
         List<IOException> failures = new ArrayList<>();
         PackedFile packed =
                 open(
@@ -83,11 +98,12 @@ public final class PackedFile {
                                 throw e;
                             }
                         },
+                        file.size(),
                         salt);
         if (packed == null && !failures.isEmpty()) {
             throw failures.getFirst();
         }
-        return packed == null ? null : packed.through(file);
+        return packed == null ? null : packed.through(file::read);
     }
 
     private static ByteBuffer read(ByteSource file, long position, int length) throws IOException {
@@ -97,7 +113,7 @@ public final class PackedFile {
     }
 
     /// For parts with a second copy.
-    private static ByteBuffer readOrEmpty(ByteSource file, long position, int length) {
+    static ByteBuffer readOrEmpty(ByteSource file, long position, int length) {
         try {
             return read(file, position, length);
         } catch (IOException _) {

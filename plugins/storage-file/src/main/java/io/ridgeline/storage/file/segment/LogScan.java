@@ -50,8 +50,8 @@ public final class LogScan {
             return new SegmentReader(number, salt, open);
         }
 
-        @Nullable PackedFile packed() {
-            return file == null ? null : PackedFile.open(file::read, salt);
+        @Nullable PackedFile packed() throws IOException {
+            return file == null ? null : PackedFile.open(file, salt);
         }
     }
 

@@ -155,9 +155,11 @@ final class SegmentReader {
 
     /// {@return the offset of the next batch whose number is not below a minimum; −1 if there is
     /// none}
+    ///
+    /// @param limit the end of the search; a file that was cut short ends before it
     long findBatch(long from, long limit, long numberMin) {
         long offset = from + Batch.ALIGNMENT - 1 & -Batch.ALIGNMENT;
-        while (offset + Batch.HEADER_BYTES <= limit) {
+        while (offset + Batch.HEADER_BYTES <= Math.min(limit, size)) {
             int at = load(offset, Batch.HEADER_BYTES);
             int last = bytes.limit() - Batch.HEADER_BYTES;
             while (at <= last && !Batch.hasMagic(bytes, at)) {

@@ -78,6 +78,8 @@ public final class SimulatedDisk implements Disk {
     private final Map<String, List<NameChange>> unsyncedNames = new HashMap<>();
     private final TreeSet<String> locks = new TreeSet<>();
     private long capacityBytes = Long.MAX_VALUE;
+    private long totalBytes = Long.MAX_VALUE;
+    private long refusedWrites;
     private boolean copiesMappings = true;
     private long nanos;
     private long operations;
@@ -112,6 +114,22 @@ public final class SimulatedDisk implements Disk {
     /// Sets the size of the disk.
     public void capacity(long bytes) {
         capacityBytes = bytes;
+    }
+
+    /// Sets the size of the disk, and lets [#totalBytes] tell it.
+    public void size(long bytes) {
+        capacityBytes = bytes;
+        totalBytes = bytes;
+    }
+
+    @Override
+    public long totalBytes() {
+        return totalBytes;
+    }
+
+    /// {@return the number of writes so far that did not fit}
+    public long refusedWrites() {
+        return refusedWrites;
     }
 
     /// {@return the total size of all files}
@@ -324,6 +342,17 @@ public final class SimulatedDisk implements Disk {
     }
 
     @Override
+    public void copyAge(String from, String to) throws IOException {
+        checkAlive();
+        Inode original = files.get(from);
+        Inode copy = files.get(to);
+        if (original == null || copy == null) {
+            throw new IOException("no file " + from + " or " + to);
+        }
+        copy.writtenAt = original.writtenAt;
+    }
+
+    @Override
     public List<String> list(String folder) {
         checkAlive();
         TreeSet<String> names = new TreeSet<>();
@@ -451,6 +480,7 @@ public final class SimulatedDisk implements Disk {
             long more = Math.max(0, offset + bytes.length - inode.bytes.length);
             long room = capacityBytes == Long.MAX_VALUE ? more : usableBytes();
             if (more > room) {
+                refusedWrites++;
                 put(Arrays.copyOf(bytes, (int) (bytes.length - more + room)), offset);
                 throw new FullException("simulated full disk, " + path);
             }

@@ -101,7 +101,7 @@ class BucketIndexTest {
                 log.setFlushLimit(run);
                 assertThat(compactor.flush(1)).isTrue();
                 if (run == 4) {
-                    assertThat(compactor.step()).as("the merge begins").isTrue();
+                    assertThat(compactor.merge()).as("the merge begins").isTrue();
                 }
                 mayPause.add(compactor.canMergeSlowly());
             }

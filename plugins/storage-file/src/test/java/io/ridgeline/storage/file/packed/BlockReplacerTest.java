@@ -66,8 +66,8 @@ class BlockReplacerTest {
         return file;
     }
 
-    private static PackedFile open(DiskFile file) {
-        return Objects.requireNonNull(PackedFile.open(file::read, SALT));
+    private static PackedFile open(DiskFile file) throws IOException {
+        return Objects.requireNonNull(PackedFile.open(file, SALT));
     }
 
     private static void replace(BlockReplacer replacer, int index) throws IOException {
