@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.grpc.StatusRuntimeException;
 import io.restassured.RestAssured;
 import io.restassured.response.Response;
+import io.ridgeline.it.events.GrpcError;
 import io.ridgeline.it.events.Requests;
 import io.ridgeline.it.events.StoredEvents;
 import io.ridgeline.it.process.Cli;
@@ -202,7 +203,7 @@ class PostgresIT {
                 .until(() -> append(node, number));
     }
 
-    /// The node waits, loses nothing, and continues by itself.
+    /// The node refuses new appends, loses nothing, and continues by itself.
     @Test
     void aFullDiskOfTheDatabaseIsAwaited() throws SQLException {
         Optional<TmpfsDisk> mounted = TmpfsDisk.mount(FOLDER.resolve("disk"), 40);
@@ -226,6 +227,15 @@ class PostgresIT {
                 while (append(node, acknowledged)) {
                     acknowledged++;
                 }
+                // Not the append that has met the full disk: its outcome is open.
+                GrpcError refusal =
+                        GrpcError.by(() ->
+                                node.events()
+                                        .withDeadlineAfter(30, TimeUnit.SECONDS)
+                                        .append(
+                                                Requests.append(
+                                                        Requests.event("other", "Refused", "{}"))));
+                assertThat(refusal.code()).isEqualTo("STORAGE_FULL");
                 disk.free();
                 int next = acknowledged;
                 awaitAppend(node, next);

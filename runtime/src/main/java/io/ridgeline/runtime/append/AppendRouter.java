@@ -197,6 +197,11 @@ record AppendRouter(NodeContext context, RemoteNodes remoteNodes, AdmissionContr
                     && !(isCoordinator && batches.containsKey(partition.loop().bucketNumber()))) {
                 return new PendingAppend(append.bytes(), OTHER_SHARD);
             }
+            if (partition.loop().isBlockedByFullDisk()) {
+                AppendResult full = new AppendResult.StorageFull(partition.id());
+                return new PendingAppend(
+                        append.bytes(), AppendRefusals.of(full, context.addresses()));
+            }
             if (!admission.tryAcquire(append.bytes())) {
                 return new PendingAppend(append.bytes(), overloaded(partition.id()));
             }

@@ -307,6 +307,16 @@ public final class ShardLoop implements Ports {
         return bucket.isRemote();
     }
 
+    /// {@return whether the loop handles no inputs until its storage has space; any thread may ask}
+    public boolean isBlockedByFullDisk() {
+        return bucket.isBlockedByFullDisk();
+    }
+
+    /// {@return the background work of the storage that waits for space; any thread may ask}
+    public List<String> workWithoutSpace() {
+        return bucket.workWithoutSpace();
+    }
+
     /// {@return the status of all partitions of this bucket}
     ///
     /// The stage completes on the shard's thread, and never if the loop has failed.

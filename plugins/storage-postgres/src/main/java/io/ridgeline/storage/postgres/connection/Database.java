@@ -4,6 +4,8 @@ import io.ridgeline.spi.storage.StorageException;
 import io.ridgeline.spi.storage.StorageException.Kind;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +27,13 @@ public final class Database {
 
     private static final int LONG_RUNNING_MILLIS_MAX = 3_600_000;
 
+    /// The SQL state of a full disk.
+    private static final String DISK_FULL = "53100";
+
     private final CheckedConnections connections;
+
+    /// The transactions that are being repeated, and have last failed for lack of disk space.
+    private final Set<Attempt<?>> waitingForSpace = ConcurrentHashMap.newKeySet();
 
     /// The only connection if all changes are to be discarded.
     private final @Nullable Connection discarding;
@@ -189,7 +197,20 @@ public final class Database {
         T run() throws SQLException;
     }
 
+    /// {@return whether a transaction waits for disk space}
+    public boolean isFull() {
+        return !waitingForSpace.isEmpty();
+    }
+
     private <T> T repeat(Attempt<T> attempt, long nanosMax) {
+        try {
+            return repeatAndReport(attempt, nanosMax);
+        } finally {
+            waitingForSpace.remove(attempt);
+        }
+    }
+
+    private <T> T repeatAndReport(Attempt<T> attempt, long nanosMax) {
         long startedAt = System.nanoTime();
         long reportedAt = startedAt - REPORT_NANOS;
         boolean isReported = false;
@@ -206,6 +227,11 @@ public final class Database {
                 // Closing the storage cuts its connections.
                 requireOpen();
                 connections.onFailure(e);
+                if (DISK_FULL.equals(e.getSQLState())) {
+                    waitingForSpace.add(attempt);
+                } else {
+                    waitingForSpace.remove(attempt);
+                }
                 long now = System.nanoTime();
                 refusals = isRefused(e) ? refusals + 1 : 0;
                 if (now - startedAt >= nanosMax || refusals > 1) {

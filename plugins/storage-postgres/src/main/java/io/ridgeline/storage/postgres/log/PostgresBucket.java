@@ -91,6 +91,9 @@ public final class PostgresBucket implements LogBucket {
     /// The events that are being written.
     private @Nullable CompletableFuture<SortedMap<PartitionId, Long>> eventWrite;
 
+    /// Whether the owner waits for a transaction.
+    private volatile boolean isAwaitingWrite;
+
     private @Nullable String failure;
     private boolean closed;
 
@@ -380,11 +383,14 @@ public final class PostgresBucket implements LogBucket {
     }
 
     private void stopOnFailure(Runnable task) {
+        isAwaitingWrite = true;
         try {
             task.run();
         } catch (StorageException e) {
             failure = e.getMessage();
             throw e;
+        } finally {
+            isAwaitingWrite = false;
         }
     }
 
@@ -435,8 +441,18 @@ public final class PostgresBucket implements LogBucket {
 
     @Override
     public long clientBytesFree() {
-        // PostgreSQL does not tell how much space it has. Appends wait while it has none.
+        // PostgreSQL does not tell how much space it has. Only a failed write shows that.
         return Long.MAX_VALUE;
+    }
+
+    @Override
+    public long appendBytesFree() {
+        return database.isFull() ? 0 : Long.MAX_VALUE;
+    }
+
+    @Override
+    public boolean isBlockedByFullDisk() {
+        return isAwaitingWrite && database.isFull();
     }
 
     @Override
