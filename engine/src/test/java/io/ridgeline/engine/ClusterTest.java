@@ -63,6 +63,24 @@ class ClusterTest {
         cluster.assertReplicasEqual();
     }
 
+    @Test
+    void aFollowerFallsBehindRatherThanUseItsSpaceForDeleting() {
+        TestCluster cluster = started(3, 1);
+        MemoryBucket full = cluster.node("c").bucket;
+        PartitionId partition = cluster.partitions.getFirst();
+        LogPosition before = full.open(partition).state().last();
+        full.setReplicatedBytesFree(0);
+
+        assertThat(cluster.append(cluster.coordinator(), event(1, "s", "x")))
+                .isInstanceOf(Appended.class);
+        cluster.run(SECOND);
+        assertThat(full.open(partition).state().last()).isEqualTo(before);
+
+        full.setReplicatedBytesFree(Long.MAX_VALUE);
+        cluster.run(4 * SECOND);
+        cluster.assertReplicasEqual();
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4, 5, 7})
     void aWriteReachesAllReplicas(int count) {

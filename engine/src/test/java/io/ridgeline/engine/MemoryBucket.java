@@ -17,6 +17,7 @@ public final class MemoryBucket implements LogBucket {
     private boolean dirty;
     private int syncs;
     private long bytesFree = Long.MAX_VALUE;
+    private long replicatedBytesFree = Long.MAX_VALUE;
     private @Nullable StorageException failure;
 
     /// @param seed determines the storage ids
@@ -109,6 +110,16 @@ public final class MemoryBucket implements LogBucket {
     @Override
     public long clientBytesFree() {
         return bytesFree;
+    }
+
+    /// Sets the space for events from other replicas.
+    public void setReplicatedBytesFree(long bytes) {
+        replicatedBytesFree = bytes;
+    }
+
+    @Override
+    public long replicatedBytesFree() {
+        return replicatedBytesFree;
     }
 
     @Override

@@ -69,6 +69,9 @@ public interface ReplicaContext {
     /// {@return the part of [#clientBytesFree] that new events may take}
     long appendBytesFree();
 
+    /// {@return the part of [#clientBytesFree] that events from a coordinator may take}
+    long replicatedBytesFree();
+
     /// Takes disk space out of [#clientBytesFree] for all partitions of the shard. A negative
     /// number returns it.
     void reserveDisk(long bytes);

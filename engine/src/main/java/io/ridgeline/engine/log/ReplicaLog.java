@@ -6,6 +6,8 @@ import io.ridgeline.engine.context.ReplicaContext;
 import io.ridgeline.engine.lineage.PartitionEnd;
 import io.ridgeline.engine.query.HiddenEvents;
 import io.ridgeline.engine.request.ReadIndexResult;
+import io.ridgeline.engine.request.SnapshotStreams;
+import io.ridgeline.engine.request.SystemNames;
 import io.ridgeline.engine.state.Placement;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.StreamKey;
@@ -208,6 +210,28 @@ public final class ReplicaLog {
     /// @param previous the position of the entry before the first one
     /// @param epochMax the highest epoch that an entry may have
     public Applied apply(LogPosition previous, List<Entry> entries, long epochMax) {
+        return apply(previous, entries, epochMax, false);
+    }
+
+    /// Like [#apply], but events must leave the disk space that deleting needs (K7).
+    ///
+    /// @throws StorageException of kind `FULL` at the first entry that does not fit
+    public Applied replicate(LogPosition previous, List<Entry> entries, long epochMax) {
+        return apply(previous, entries, epochMax, true);
+    }
+
+    private void requireSpaceForEvents(Entry entry) {
+        if (entry.kind() == EntryKind.TRANSACTION
+                && context.replicatedBytesFree() < entry.lengthBytes()
+                && (!SystemNames.isReserved(entry.transaction().streams().getFirst().stream())
+                        || SnapshotStreams.isIn(entry.transaction()))) {
+            throw new StorageException(
+                    StorageException.Kind.FULL, "the remaining disk space is kept for deleting");
+        }
+    }
+
+    private Applied apply(
+            LogPosition previous, List<Entry> entries, long epochMax, boolean keepsHeadroom) {
         if (previous.index() > lastIndex) {
             return Applied.GAP;
         }
@@ -238,6 +262,9 @@ public final class ReplicaLog {
                     continue;
                 }
                 truncateAfter(index - 1);
+            }
+            if (keepsHeadroom) {
+                requireSpaceForEvents(entry);
             }
             entryCheck.check(entry);
             append(entry);

@@ -203,7 +203,7 @@ public final class Follower extends RoleState {
     private Applied apply(
             Incarnation sender, LogPosition previous, List<Entry> entries, long epoch) {
         try {
-            return log.apply(previous, entries, epoch);
+            return log.replicate(previous, entries, epoch);
         } catch (StorageException e) {
             if (e.kind() != StorageException.Kind.FULL) {
                 throw e;

@@ -120,7 +120,7 @@ final class LearnerCatchUp {
             promises.raise(epoch, sender);
         }
         try {
-            if (log.apply(page.previous(), page.entries(), epoch) == Applied.HELD) {
+            if (log.replicate(page.previous(), page.entries(), epoch) == Applied.HELD) {
                 context.record(
                         new EngineEvent.CatchUpStarted(
                                 context.partition(), sender.node(), page.previous().index() + 1));

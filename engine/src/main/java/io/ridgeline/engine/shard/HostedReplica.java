@@ -298,6 +298,11 @@ final class HostedReplica implements ReplicaHost {
     }
 
     @Override
+    public long replicatedBytesFree() {
+        return lifecycle.replicatedBytesFree();
+    }
+
+    @Override
     public void reserveDisk(long bytes) {
         lifecycle.reserveDisk(bytes);
     }

@@ -151,6 +151,10 @@ final class ReplicaLifecycle {
         return bucket.appendBytesFree() - reservedDiskBytes;
     }
 
+    long replicatedBytesFree() {
+        return bucket.replicatedBytesFree();
+    }
+
     void reserveDisk(long bytes) {
         reservedDiskBytes += bytes;
     }

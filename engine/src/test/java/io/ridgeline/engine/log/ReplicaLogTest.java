@@ -223,6 +223,11 @@ class ReplicaLogTest {
         }
 
         @Override
+        public long replicatedBytesFree() {
+            return Long.MAX_VALUE;
+        }
+
+        @Override
         public void reserveDisk(long bytes) {}
 
         @Override

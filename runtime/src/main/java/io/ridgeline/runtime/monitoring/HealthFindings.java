@@ -109,6 +109,11 @@ final class HealthFindings {
         }
     }
 
+    /// @param withoutSpace the work of a bucket that does not fit on the disk
+    void checkBackgroundWork(List<String> withoutSpace) {
+        withoutSpace.forEach(work -> add(HealthCode.DISK_FILLING, work + " waits for disk space"));
+    }
+
     void checkPeers(List<PeerDetails> peers) {
         peers.stream()
                 .filter(peer -> !peer.getConnected())

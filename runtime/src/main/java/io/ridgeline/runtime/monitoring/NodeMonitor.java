@@ -179,6 +179,7 @@ public final class NodeMonitor {
                         .filter(each -> each.published().role() == Role.COORDINATING)
                         .count());
         findings.checkDisk(next.getDisk(), config.slowSync());
+        running.loops().forEach(loop -> findings.checkBackgroundWork(loop.workWithoutSpace()));
         findings.checkPeers(next.getPeersList());
         findings.checkOrder(node.context().time());
         security.check(findings, now);

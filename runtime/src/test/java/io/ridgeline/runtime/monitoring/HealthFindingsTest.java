@@ -51,6 +51,15 @@ class HealthFindingsTest {
     }
 
     @Test
+    void workThatWaitsForSpaceIsReportedOnceForAllBuckets() {
+        findings.checkBackgroundWork(List.of("erasing", "merging the index"));
+        findings.checkBackgroundWork(List.of("erasing"));
+        assertThat(messages())
+                .containsExactly(
+                        "erasing waits for disk space", "merging the index waits for disk space");
+    }
+
+    @Test
     void readersAreSlowOnceTheyHoldMostOfTheirMemory() {
         MemoryShare responses = new MemoryShare(8 << 20);
         for (int i = 0; i < 5; i++) {
