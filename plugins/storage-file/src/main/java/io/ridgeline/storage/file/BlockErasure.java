@@ -30,7 +30,9 @@ final class BlockErasure implements SegmentErasure {
 
     private enum Stage {
         BLOCKS,
-        OLD_BYTES
+        OLD_BYTES,
+        /// Only on a copy-on-write file system.
+        RELOCATION
     }
 
     private final ErasureJob.Parts parts;
@@ -46,6 +48,7 @@ final class BlockErasure implements SegmentErasure {
     private Stage stage = Stage.BLOCKS;
     private int next;
     private boolean isChanging;
+    private @Nullable SegmentRelocation relocation;
 
     /// The entries that the index has in the segment, by key; null until damage is found.
     private @Nullable NavigableMap<Long, SegmentSanitizer.Indexed> indexed;
@@ -108,7 +111,13 @@ final class BlockErasure implements SegmentErasure {
     @Override
     public Status step() throws IOException {
         if (stage == Stage.OLD_BYTES) {
-            return replacer.overwriteOldBytes() ? Status.WORKING : Status.DONE;
+            if (replacer.overwriteOldBytes()) {
+                return Status.WORKING;
+            }
+            stage = Stage.RELOCATION;
+        }
+        if (stage == Stage.RELOCATION) {
+            return folder.disk().isCopyOnWrite() && relocate() ? Status.WORKING : Status.DONE;
         }
         for (int bytes = 0; bytes < STEP_BYTES && next < blocks.size(); next++) {
             long keyEnd = next + 1 < blocks.size() ? blocks.get(next + 1).key() : Long.MAX_VALUE;
@@ -130,6 +139,14 @@ final class BlockErasure implements SegmentErasure {
         }
         stage = Stage.OLD_BYTES;
         return Status.WORKING;
+    }
+
+    /// {@return whether there is more to copy}
+    private boolean relocate() throws IOException {
+        if (relocation == null) {
+            relocation = new SegmentRelocation(folder, parts.segments(), segment, file);
+        }
+        return relocation.step();
     }
 
     /// @return the number of bytes that were read
@@ -204,7 +221,10 @@ final class BlockErasure implements SegmentErasure {
             return;
         }
         parts.progress().unsettle(segment.number());
-        parts.reserve().makeRoom(0, segment.path(folder.path()));
+        parts.reserve()
+                .makeRoom(
+                        folder.disk().isCopyOnWrite() ? file.size() : 0,
+                        segment.path(folder.path()));
         // No recovery may take the truncations and repairs that the change relies on for a torn
         // write.
         folder.raiseProvenEnd(parts.syncedEnd().getAsLong());
@@ -213,6 +233,9 @@ final class BlockErasure implements SegmentErasure {
 
     @Override
     public void close() {
+        if (relocation != null) {
+            relocation.close();
+        }
         try (file) {
             replacer.abandon();
         } catch (IOException _) {

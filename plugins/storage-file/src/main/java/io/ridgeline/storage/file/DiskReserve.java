@@ -10,6 +10,9 @@ import java.util.function.IntSupplier;
 ///
 /// The reserve is allocated space after the last record: in the open segment, or in the next one if
 /// the open one is too full. It suffices for several restarts on a full disk.
+///
+/// On a copy-on-write file system, allocated space cannot be overwritten once the disk is full.
+/// There, a write gets its space by shortening the next segment.
 final class DiskReserve {
     private static final int BYTES_MIN = 16 << 10;
     private static final int BYTES_MAX = 256 << 10;
@@ -18,6 +21,9 @@ final class DiskReserve {
 
     /// Space for small files such as the manifest.
     private static final int SMALL_FILE_BYTES = 64 << 10;
+
+    /// The free space below which a copy-on-write file system may refuse any write.
+    private static final int MARK_MARGIN_BYTES = 1 << 20;
 
     private static final long CHECK_INTERVAL_NANOS = 1_000_000_000;
 
@@ -115,7 +121,33 @@ final class DiskReserve {
             followerHeadroomBytes = headroom.forSegmentsAtFollower();
         }
         long unallocated = isFull ? 0 : Math.max(0, usableBytes - SMALL_FILE_BYTES);
-        return Math.max(0, clientBytesFree(writer, unallocated));
+        long free = clientBytesFree(writer, unallocated);
+        if (disk.isCopyOnWrite()) {
+            free = Math.min(free, unallocated + releasableBytes() - bytes() - writer.dirtyBytes());
+        }
+        return Math.max(0, free);
+    }
+
+    private long releasableBytes() {
+        return Math.max(0, preallocator.allocatedBytes() - segmentBytesMin());
+    }
+
+    /// {@return whether a record of a client may be added to the allocated space of the log}
+    boolean canOverwrite(LogWriter writer, int recordBytes) {
+        return !disk.isCopyOnWrite() || clientBytesFree(writer) >= recordBytes;
+    }
+
+    /// {@return whether a mark may be written, which is not worth shortening the next segment}
+    boolean canWriteMark() throws IOException {
+        return !disk.isCopyOnWrite() || disk.usableBytes() >= MARK_MARGIN_BYTES;
+    }
+
+    /// Makes room after the disk has refused to overwrite allocated space.
+    ///
+    /// @return whether the write should be repeated
+    boolean makeRoomToOverwrite() throws IOException {
+        diskIsFull();
+        return disk.isCopyOnWrite() && releaseNextSegment();
     }
 
     /// {@return the part of [#clientBytesFree] that leaves the headroom for deleting}

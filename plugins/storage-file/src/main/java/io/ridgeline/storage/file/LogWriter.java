@@ -99,6 +99,11 @@ final class LogWriter implements AutoCloseable {
         return bodyBytes > 0;
     }
 
+    /// {@return the length of the records that are not synced}
+    int dirtyBytes() {
+        return bodyBytes;
+    }
+
     /// {@return the location after the last batch that was written}
     long writtenEnd() {
         return open == null ? 0 : Location.of(open.number(), position);
@@ -146,6 +151,9 @@ final class LogWriter implements AutoCloseable {
     /// @throws Disk.FullException if there is not enough space; nothing has changed
     /// @throws IOException if the disk has failed; nothing more can be written
     long putClientRecord(ByteBuffer record) throws IOException {
+        if (!reserve.canOverwrite(this, record.remaining())) {
+            throw new Disk.FullException("the file system has no space to overwrite the log");
+        }
         return put(record, false, reserve.bytes());
     }
 
@@ -318,11 +326,11 @@ final class LogWriter implements AutoCloseable {
         OpenSegment segment = current();
         try {
             if (header != null) {
-                segment.write(header, 0);
+                overwrite(segment, header, 0);
                 header = null;
             }
             int length = padToPage(total, segment.allocatedEnd());
-            segment.write(buffer.duplicate().clear().limit(length), position);
+            overwrite(segment, buffer.duplicate().clear().limit(length), position);
             segment.sync();
         } catch (Disk.FullException e) {
             // The space was allocated, so the disk has failed.
@@ -334,6 +342,19 @@ final class LogWriter implements AutoCloseable {
         controls.reset();
         if (buffer.capacity() > BUFFER_KEPT_BYTES) {
             buffer = ByteBuffer.allocateDirect(BUFFER_BYTES_MIN);
+        }
+    }
+
+    /// Repeats a write that was refused for lack of space. Unlike a failed sync, that leaves no
+    /// doubt about other data.
+    private void overwrite(OpenSegment segment, ByteBuffer bytes, int offset) throws IOException {
+        try {
+            segment.write(bytes.duplicate(), offset);
+        } catch (Disk.FullException e) {
+            if (!reserve.makeRoomToOverwrite()) {
+                throw e;
+            }
+            segment.write(bytes.duplicate(), offset);
         }
     }
 
@@ -353,9 +374,9 @@ final class LogWriter implements AutoCloseable {
     }
 
     /// Writes an empty batch as a mark, which proves that the last batch is durable. Does nothing
-    /// if there is one already.
+    /// if there is one already, or if the disk has no room for it.
     void mark() throws IOException {
-        if (!isMarked && bodyBytes == 0) {
+        if (!isMarked && bodyBytes == 0 && reserve.canWriteMark()) {
             seal(0, 0, false);
             write((int) Batch.end(0, 0));
             isMarked = true;

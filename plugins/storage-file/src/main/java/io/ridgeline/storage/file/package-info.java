@@ -21,7 +21,7 @@
 /// | write | `Bucket`, `Log`, `LogWriter`, `OpenSegment`, `DiskReserve` |
 /// | read | `FileLogReader`, `EntryReader`, `SegmentFileCache`; the index in its own package |
 /// | start | `Recovery`, `LostStateDetector`, `TailRewriter`, `PlaceholderWriter` |
-/// | work in the background | `Maintenance`, `SegmentPreallocator`, `IndexCompactor` |
+/// | work in the background | `Maintenance`, `SegmentPreallocator`, `IndexMaintenance`, `Headroom` |
 /// | pack old segments | `SegmentCompactor`, `SegmentPacking`; the format in its own package |
 /// | free the space of dropped logs | the same, or `SegmentCompaction` with `EntryEraser` |
 /// | free the space of trimmed events | the same, `TrimmedSpace`, `EntryPurger` |

@@ -1,8 +1,10 @@
 package io.ridgeline.storage.file;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ridgeline.spi.storage.Entry;
+import io.ridgeline.spi.storage.StorageException;
 import io.ridgeline.storage.file.disk.SimulatedDisk;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -133,6 +135,37 @@ class BackgroundSpaceTest {
         store.trim("s", atCoordinator);
         store.pass(MINUTE);
         assertThat(store.bucket().appendBytesFree()).isPositive();
+    }
+
+    @Test
+    void aFullCopyOnWriteDiskTakesATrimAndThenRefusesWritesWithoutStopping() {
+        disk.copyOnWrite();
+        store.append("s", 3, 1);
+        disk.size(disk.usedBytes());
+
+        store.trim("s", 1);
+        disk.size(disk.usedBytes());
+        store.pass(MINUTE);
+
+        assertThat(store.bucket().clientBytesFree()).isZero();
+        assertThatThrownBy(() -> store.append("s", 1, 1))
+                .isInstanceOfSatisfying(
+                        StorageException.class,
+                        e -> assertThat(e.kind()).isEqualTo(StorageException.Kind.FULL));
+        disk.size(64 << 20);
+        store.pass(MINUTE);
+        store.append("s", 1, 1);
+        assertThat(store.start().log().state().last().index()).isEqualTo(5);
+    }
+
+    @Test
+    void aDiskOfFewSegmentsKeepsRoomToCopyOne() {
+        fill(5L * TestStore.SEGMENT_BYTES, 0);
+
+        store.erase(0);
+        store.pass(MINUTE);
+
+        assertThat(store.isErased()).isTrue();
     }
 
     @Test

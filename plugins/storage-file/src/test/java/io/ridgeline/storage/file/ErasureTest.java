@@ -295,6 +295,19 @@ class ErasureTest {
         failAtEachOperation(fault, ErasureTest::withSettledSecrets, true);
     }
 
+    @org.junit.jupiter.api.Tag("ci")
+    @Test
+    void theSameHoldsOnACopyOnWriteFileSystem() throws IOException {
+        failAtEachOperation(
+                Fault.POWER_LOSS,
+                () -> {
+                    Store store = withSettledSecrets();
+                    store.disk.copyOnWrite();
+                    return store;
+                },
+                true);
+    }
+
     private static void failAtEachOperation(Fault fault, Supplier<Store> stores, boolean retries)
             throws IOException {
         boolean hasFailed = true;

@@ -52,6 +52,12 @@ public interface Disk {
         return Long.MAX_VALUE;
     }
 
+    /// {@return whether the file system writes each change to new blocks} Overwriting then needs
+    /// free space, and does not destroy the old bytes.
+    default boolean isCopyOnWrite() {
+        return false;
+    }
+
     /// Reserves a file descriptor and a mapping for as long as the storage is open.
     ///
     /// @return false if none is left

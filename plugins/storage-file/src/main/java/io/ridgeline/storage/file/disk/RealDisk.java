@@ -40,13 +40,32 @@ public final class RealDisk implements Disk {
 
     private static final Pattern OPEN_FILES_LIMIT = Pattern.compile("Max open files +(\\d+)");
 
+    private static final Set<String> COPY_ON_WRITE_TYPES =
+            Set.of("btrfs", "zfs", "bcachefs", "apfs");
+
     private final Path root;
+    private final boolean isCopyOnWrite;
     private final Semaphore spareDescriptors = new Semaphore(spareDescriptors());
 
     /// @param root the folder of the storage, which is created if it does not exist
     public RealDisk(Path root) throws IOException {
         this.root = root;
         Files.createDirectories(root);
+        this.isCopyOnWrite = COPY_ON_WRITE_TYPES.contains(fileSystemType(root));
+    }
+
+    /// {@return the name of the type; empty if the mount point is hidden, as in a chroot}
+    private static String fileSystemType(Path folder) {
+        try {
+            return Files.getFileStore(folder).type();
+        } catch (IOException _) {
+            return "";
+        }
+    }
+
+    @Override
+    public boolean isCopyOnWrite() {
+        return isCopyOnWrite;
     }
 
     /// {@return an eighth of the files that the process may open} Connections need the rest.
@@ -79,12 +98,12 @@ public final class RealDisk implements Disk {
                             StandardOpenOption.CREATE)
                     .close();
         }
-        return new RealFile(file, StandardOpenOption.READ, StandardOpenOption.WRITE);
+        return new RealFile(file, isCopyOnWrite, StandardOpenOption.READ, StandardOpenOption.WRITE);
     }
 
     @Override
     public DiskFile openForReading(String path) throws IOException {
-        return new RealFile(root.resolve(path), StandardOpenOption.READ);
+        return new RealFile(root.resolve(path), isCopyOnWrite, StandardOpenOption.READ);
     }
 
     @Override
@@ -226,13 +245,18 @@ public final class RealDisk implements Disk {
 
     private static final class RealFile implements DiskFile {
         private static final int FILL_BYTES = 64 << 10;
+        /// A copy-on-write file system may report this much free space, and yet refuse a write.
+        private static final int UNUSABLE_BYTES_MAX = 4 << 20;
+
         private final Path path;
+        private final boolean isCopyOnWrite;
         private final OpenOption[] options;
         private volatile FileChannel channel;
         private volatile boolean closed;
 
-        RealFile(Path path, OpenOption... options) throws IOException {
+        RealFile(Path path, boolean isCopyOnWrite, OpenOption... options) throws IOException {
             this.path = path;
+            this.isCopyOnWrite = isCopyOnWrite;
             this.options = options;
             this.channel = FileChannel.open(path, options);
         }
@@ -316,7 +340,7 @@ public final class RealDisk implements Disk {
         /// for the condition itself: the free space is smaller than the write; or the file cannot
         /// grow, because of a quota, but can still be overwritten.
         private boolean isFull(long offset, int bytes) {
-            if (path.toFile().getUsableSpace() < bytes) {
+            if (path.toFile().getUsableSpace() < (long) bytes + (isCopyOnWrite ? UNUSABLE_BYTES_MAX : 0)) {
                 return true;
             }
             try {

@@ -80,6 +80,7 @@ public final class SimulatedDisk implements Disk {
     private long capacityBytes = Long.MAX_VALUE;
     private long totalBytes = Long.MAX_VALUE;
     private long refusedWrites;
+    private boolean isCopyOnWrite;
     private boolean copiesMappings = true;
     private long nanos;
     private long operations;
@@ -125,6 +126,16 @@ public final class SimulatedDisk implements Disk {
     @Override
     public long totalBytes() {
         return totalBytes;
+    }
+
+    /// Lets overwriting need free space, too.
+    public void copyOnWrite() {
+        isCopyOnWrite = true;
+    }
+
+    @Override
+    public boolean isCopyOnWrite() {
+        return isCopyOnWrite;
     }
 
     /// {@return the number of writes so far that did not fit}
@@ -476,6 +487,10 @@ public final class SimulatedDisk implements Disk {
                 int done = random.nextInt(bytes.length + 1);
                 put(Arrays.copyOf(bytes, done), offset);
                 throw fault(path);
+            }
+            if (isCopyOnWrite && bytes.length > usableBytes()) {
+                refusedWrites++;
+                throw new FullException("simulated full disk, " + path);
             }
             long more = Math.max(0, offset + bytes.length - inode.bytes.length);
             long room = capacityBytes == Long.MAX_VALUE ? more : usableBytes();
