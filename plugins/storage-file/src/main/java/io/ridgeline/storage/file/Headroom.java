@@ -15,6 +15,9 @@ final class Headroom {
 
     private static final long BYTES_MIN = 4 << 20;
 
+    /// Space for trims, and for files such as the manifest.
+    private static final int SMALL_FILE_BYTES = 64 << 10;
+
     /// The segments take at most one of this many bytes of a small disk, unless the copy of a
     /// single one needs more.
     private static final int SMALL_DISK_SHARE = 8;
@@ -50,8 +53,7 @@ final class Headroom {
 
     /// {@return the part of [#forSegments] that a follower leaves free, too}
     long forSegmentsAtFollower() {
-        long all = forSegments();
-        return Math.min(all, Math.max(all / 2, copyBytes()));
+        return Math.min(forSegments(), copyBytes() + SMALL_FILE_BYTES);
     }
 
     /// {@return the space for the copy of a segment, with a margin for its tables}
