@@ -4,8 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kurrent.dbclient.KurrentDBClient;
 import io.kurrent.dbclient.KurrentDBConnectionString;
+import io.kurrent.dbclient.KurrentDBPersistentSubscriptionsClient;
 import io.kurrent.dbclient.NotLeaderException;
+import io.kurrent.dbclient.PersistentSubscription;
+import io.kurrent.dbclient.PersistentSubscriptionListener;
 import io.kurrent.dbclient.ReadAllOptions;
+import io.kurrent.dbclient.ResolvedEvent;
 import io.kurrent.dbclient.Subscription;
 import io.kurrent.dbclient.SubscriptionListener;
 import io.kurrent.dbclient.proto.gossip.GossipGrpc;
@@ -127,6 +131,42 @@ class SickHostIT {
         }
     }
 
+    /// The consumer of a new persistent subscription.
+    private static final class Consumer extends PersistentSubscriptionListener
+            implements AutoCloseable {
+        /// The type of its first event, or the error that has dropped it before.
+        final CompletableFuture<String> next = new CompletableFuture<>();
+
+        private final KurrentDBPersistentSubscriptionsClient connection;
+        private final PersistentSubscription subscription;
+
+        Consumer(String stream, String address) {
+            connection =
+                    KurrentDBPersistentSubscriptionsClient.create(
+                            KurrentDBConnectionString.parseOrThrow(
+                                    "kurrentdb://" + address + "?tls=false&defaultDeadline=60000"));
+            connection.createToStream(stream, "g").join();
+            subscription = connection.subscribeToStream(stream, "g", this).join();
+        }
+
+        @Override
+        public void onEvent(PersistentSubscription source, int retries, ResolvedEvent event) {
+            source.ack(event);
+            next.complete(event.getEvent().getEventType());
+        }
+
+        @Override
+        public void onCancelled(PersistentSubscription source, Throwable cause) {
+            next.complete(String.valueOf(cause));
+        }
+
+        @Override
+        public void close() {
+            subscription.stop();
+            connection.shutdown().join();
+        }
+    }
+
     @Test
     void aHostWithASlowDiskLosesItsPartitionsAndItsCallersUntilItIsWell() {
         coordinateOn(1);
@@ -156,8 +196,17 @@ class SickHostIT {
                         })
                 .join();
 
-        try (SlowDisk _ = new SlowDisk(FOLDER, cluster.node(1), SLOW_SYNC)) {
+        String advertised = "127.0.0.1:" + cluster.node(1).port();
+        Consumer direct = new Consumer("direct", advertised);
+        Consumer proxied = new Consumer("proxied", advertised.replace("127.0.0.1", "localhost"));
+
+        try (direct;
+                proxied;
+                SlowDisk _ = new SlowDisk(FOLDER, cluster.node(1), SLOW_SYNC)) {
             awaitDiagnosis(1, "its syncs take", "other nodes coordinate all its partitions");
+            assertThat(direct.next).succeedsWithin(PATIENCE).asString().contains("UNAVAILABLE");
+            client.append("proxied").event("Happened", "{}").send();
+            assertThat(proxied.next).succeedsWithin(PATIENCE).isEqualTo("Happened");
             assertThat(subscription)
                     .failsWithin(PATIENCE)
                     .withThrowableThat()

@@ -34,9 +34,12 @@ import io.kurrent.dbclient.SubscriptionFilter;
 import io.kurrent.dbclient.SubscriptionListener;
 import io.kurrent.dbclient.WriteResult;
 import io.kurrent.dbclient.WrongExpectedVersionException;
+import io.kurrent.dbclient.proto.gossip.GossipGrpc;
+import io.kurrent.dbclient.proto.shared.Shared;
 import io.kurrent.dbclient.proto.streams.StreamsGrpc;
 import io.kurrent.dbclient.proto.streams.StreamsOuterClass.AppendReq;
 import io.kurrent.dbclient.proto.streams.StreamsOuterClass.ReadReq;
+import io.ridgeline.client.Erase;
 import io.ridgeline.client.GroupMember;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
@@ -266,6 +269,45 @@ class KurrentDbIT {
                 Status.Code.ALREADY_EXISTS,
                 "new ids");
         assertThat(revisions("traced")).containsExactly(0L);
+    }
+
+    /// A trace may be sampled in one attempt, and not in the other. The Java client then writes
+    /// other properties.
+    @Test
+    void aRepeatMayHaveAnyOtherFormOfTraceContext() {
+        List<String> forms =
+                List.of(
+                        "{'$traceparent':'1'}",
+                        "{'$traceparent':'2','$tracestate':'dd=s:1'}",
+                        "{'$traceparent':'3','$traceId':'3','$spanId':'3'}",
+                        "{'$traceId':'4','$spanId':'4'}");
+        for (String first : forms) {
+            UUID id = UUID.randomUUID();
+            Function<String, EventData> traced =
+                    metadata ->
+                            EventData.builderAsJson(id, "Traced", "{}".getBytes(UTF_8))
+                                    .metadataAsBytes(metadata.replace('\'', '"').getBytes(UTF_8))
+                                    .build();
+            String stream = "traced" + id;
+            append(stream, StreamState.noStream(), traced.apply(first));
+
+            forms.forEach(again -> append(stream, StreamState.noStream(), traced.apply(again)));
+
+            assertThat(revisions(stream)).containsExactly(0L);
+        }
+    }
+
+    @Test
+    void erasedMetadataIsAnEmptyObject() {
+        append("forgotten", StreamState.any(), events(2));
+        client.setStreamMetadata("forgotten", truncatingBefore(1)).join();
+
+        ridgeline.erasures().erase(Erase.stream("forgotten"));
+
+        assertThat(eventsOf(client.readStream("$$forgotten", ReadStreamOptions.get())))
+                .map(event -> new String(event.getEventData(), UTF_8))
+                .containsExactly("{}");
+        assertThat(client.getStreamMetadata("forgotten").join().getTruncateBefore()).isNull();
     }
 
     /// The Python client ignores the status of an error with details that it does not know.
@@ -708,6 +750,21 @@ class KurrentDbIT {
                 () -> append("many", StreamState.any(), events(1_001)),
                 invalid,
                 "ridgeline.limits.transaction-events");
+    }
+
+    @Test
+    void gossipDoesNotNameTheUpstreamOfAProxy() {
+        try (Node proxied =
+                Node.on(folder.resolve("proxied"))
+                        .with("ridgeline.advertise", "proxy.example.org:443")
+                        .start()) {
+            assertThat(
+                            GossipGrpc.newBlockingStub(proxied.channel())
+                                    .read(Shared.Empty.getDefaultInstance())
+                                    .getMembersList())
+                    .map(member -> member.getHttpEndPoint().getAddress())
+                    .containsExactly("proxy.example.org");
+        }
     }
 
     @Test

@@ -17,7 +17,9 @@ import io.kurrent.dbclient.ResolvedEvent;
 import io.kurrent.dbclient.SubscribePersistentSubscriptionOptions;
 import io.kurrent.dbclient.SubscriptionFilter;
 import io.kurrent.dbclient.UpdatePersistentSubscriptionToStreamOptions;
+import io.ridgeline.client.EventData;
 import io.ridgeline.client.GroupMember;
+import io.ridgeline.client.GroupStart;
 import io.ridgeline.client.GroupStatus;
 import io.ridgeline.client.ParkedStream;
 import io.ridgeline.client.Position;
@@ -30,15 +32,19 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The persistent subscriptions of KurrentDB's Java client on one node. Each test has streams and
 /// groups of its own.
@@ -158,6 +164,61 @@ class PersistentSubscriptionsIT {
         assertThat(seen)
                 .map(each -> each.substring(stream.length()))
                 .containsExactly("@1/0", "@2/0", "@3/0", "@2/0", "@3/0", "@3/0");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void theStartBindsEveryMemberUntilAReset(int start) {
+        String stream = "reset" + start;
+        String group = "g--" + stream;
+        append(stream, stream);
+        kurrent.createToStream(
+                        stream,
+                        "g",
+                        CreatePersistentSubscriptionToStreamOptions.get().startFrom(start))
+                .join();
+        append(stream, stream);
+        List<Long> versions = new CopyOnWriteArrayList<>();
+        try (GroupMember _ = client.group(group).start(event -> versions.add(event.version()))) {
+            awaitAll(group);
+        }
+        assertThat(versions).isEqualTo(LongStream.range(start, 4).boxed().toList());
+
+        client.groups().reset(group, GroupStart.START, false);
+        PersistentSubscription subscription =
+                kurrent.subscribeToStream(stream, "g", acknowledging()).join();
+        awaitAll(group);
+        subscription.stop();
+
+        assertThat(seen)
+                .map(each -> each.substring(stream.length()))
+                .containsExactly("@0/0", "@1/0", "@2/0", "@3/0");
+    }
+
+    @Test
+    void aStartBeyondTheEndOfACategoryIsRefused() {
+        append("far-1");
+        var options = CreatePersistentSubscriptionToStreamOptions.get();
+        kurrent.createToStream("$ce-far", "next", options.startFrom(1)).join();
+
+        assertThatThrownBy(
+                        () -> kurrent.createToStream("$ce-far", "g", options.startFrom(2)).join())
+                .hasMessageContainingAll("INVALID_ARGUMENT", "the next revision of $ce-far is 1");
+    }
+
+    @Test
+    void eventsWithOneIdAreAllDelivered() {
+        EventData booked = EventData.json("Booked", "{}").withId(UUID.randomUUID());
+        List.of("twin-1", "twin-2", "twin-3")
+                .forEach(stream -> client.append(stream).event(booked).send());
+        kurrent.createToAll("twins", withPrefix("twin-")).join();
+
+        PersistentSubscription subscription =
+                kurrent.subscribeToAll("twins", acknowledging()).join();
+        awaitAll("twins");
+        subscription.stop();
+
+        assertThat(seen).containsExactlyInAnyOrder("twin-1@0/0", "twin-2@0/0", "twin-3@0/0");
     }
 
     @Test

@@ -17,6 +17,7 @@ import io.kurrent.dbclient.ResolvedEvent;
 import io.kurrent.dbclient.SubscribePersistentSubscriptionOptions;
 import io.kurrent.dbclient.UpdatePersistentSubscriptionToStreamOptions;
 import io.ridgeline.client.Append;
+import io.ridgeline.client.EventData;
 import io.ridgeline.client.Group;
 import io.ridgeline.client.GroupAffinity;
 import io.ridgeline.client.GroupMember;
@@ -35,6 +36,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -174,6 +176,36 @@ class WorkQueuesIT {
         Consumer second = new Consumer("answers", 3, PersistentSubscription::ack);
         second.awaitSeen("0/0", "3/0", "4/0", "5/0");
         second.leave("answers");
+    }
+
+    @Test
+    void twoEventsWithOneIdAreNeverOpenTogether() {
+        UUID transfer = UUID.randomUUID();
+        client.append("twin-ann").event(EventData.json("Booked", "{}").withId(transfer)).send();
+        append("twin-bob", 1);
+        client.append("twin-bob").event(EventData.json("Booked", "{}").withId(transfer)).send();
+        append("twin-bob", 1);
+        kurrent.createToStream(
+                        "$ce-twin",
+                        "work",
+                        options(NamedConsumerStrategy.DISPATCH_TO_SINGLE).resolveLinkTos())
+                .join();
+        List<ResolvedEvent> twins = new CopyOnWriteArrayList<>();
+        Consumer consumer =
+                new Consumer(
+                        "$ce-twin",
+                        10,
+                        (_, event) -> {
+                            if (event.getEvent().getEventId().equals(transfer)) {
+                                twins.add(event);
+                            }
+                        });
+        consumer.awaitSeen("0/0", "0/0", "2/0");
+
+        consumer.subscription.ack(twins.getFirst());
+
+        consumer.awaitSeen("0/0", "0/0", "2/0", "1/0");
+        consumer.subscription.stop();
     }
 
     @Test

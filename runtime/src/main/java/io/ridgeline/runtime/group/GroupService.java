@@ -138,9 +138,9 @@ public final class GroupService {
                         () -> members.stepOverdue(threads));
     }
 
-    /// Ends the calls of the present members, which join again elsewhere.
+    /// Ends the calls of the present members that can join again elsewhere.
     public void endMembers(Refusal reason) {
-        members.endAll(reason);
+        members.sendAway(reason);
     }
 
     /// Ends the calls of all members, and waits a moment until the leader has stored their
@@ -226,7 +226,10 @@ public final class GroupService {
                                 ? lookUpAndAsk(
                                         request.getGroup(),
                                         caller,
-                                        () -> create.with(places.origin(request.getStart())),
+                                        () ->
+                                                create.with(
+                                                        places.origin(request.getStart())
+                                                                .forNew(request.getDefinition())),
                                         LEADER_TIMEOUT)
                                 : CompletableFuture.failedFuture(failure));
     }

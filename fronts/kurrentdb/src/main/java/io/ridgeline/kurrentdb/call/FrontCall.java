@@ -223,15 +223,22 @@ public final class FrontCall {
         return shouldMove(node, authority());
     }
 
-    /// {@return whether callers should leave the node, and a client can move to another one} A
-    /// client that has not used the advertised address is behind a proxy, and cannot.
+    /// {@return whether callers should leave the node, and a client [can move][#canMove()]}
     ///
     /// @param authority the address that the client has used
     public static boolean shouldMove(Node node, @Nullable String authority) {
+        return node.features().health().isAvoided() && canMove(node, authority);
+    }
+
+    /// {@return whether the client can move to another node} One that has not used the advertised
+    /// address is behind a proxy, and cannot.
+    public boolean canMove() {
+        return canMove(node, authority());
+    }
+
+    private static boolean canMove(Node node, @Nullable String authority) {
         RunningNode running = node.running();
-        return node.features().health().isAvoided()
-                && running != null
-                && running.clientAddress(running.self().node()).equals(authority);
+        return running != null && running.clientAddress(running.self().node()).equals(authority);
     }
 
     /// {@return the node's configuration}

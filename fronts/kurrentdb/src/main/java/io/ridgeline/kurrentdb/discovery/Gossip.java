@@ -36,6 +36,7 @@ import org.jspecify.annotations.Nullable;
 /// are listed as not alive.
 public final class Gossip {
     private static final long TICKS_PER_MILLI = 10_000;
+    private static final Set<String> LOOPBACK = Set.of("localhost", "127.0.0.1", "[::1]");
 
     private Gossip() {}
 
@@ -55,8 +56,11 @@ public final class Gossip {
                     ErrorCode.QUORUM_UNAVAILABLE,
                     "node " + self.name() + " reaches no quorum; try another node");
         }
-        // Unlike the advertised address, the one that the client has used works behind a proxy.
-        EndPoint own = endPointOf(Objects.requireNonNullElse(call.authority(), ""));
+        EndPoint own =
+                ownEndPoint(
+                        Objects.requireNonNullElse(call.authority(), ""),
+                        call.config().advertise().orElse(""),
+                        call.config().port());
         ClusterInfo.Builder cluster = ClusterInfo.newBuilder();
         for (Member member : running.members()) {
             NodeId each = member.node();
@@ -80,6 +84,23 @@ public final class Gossip {
             }
         }
         call.send(cluster.build());
+    }
+
+    /// Chooses the address of the node that is asked. The one in the request works through port
+    /// mappings and tunnels, which the node cannot know. But a proxy may have replaced it with that
+    /// of its upstream, so a configured address wins over one with the node's own port.
+    ///
+    /// @param configured `ridgeline.advertise`; empty if it is not set
+    /// @return null if neither is complete
+    static @Nullable EndPoint ownEndPoint(String authority, String configured, int ownPort) {
+        EndPoint used = endPointOf(authority);
+        EndPoint advertised = endPointOf(configured);
+        if (used == null || advertised == null) {
+            return used == null ? advertised : used;
+        }
+        boolean isTunnel =
+                advertised.getPort() == ownPort && LOOPBACK.contains(used.getAddress());
+        return used.getPort() != ownPort || isTunnel ? used : advertised;
     }
 
     /// {@return the leader; null if this node has no way to write, but others may have}

@@ -5,6 +5,7 @@ import io.kurrent.dbclient.proto.streams.StreamsOuterClass.ReadResp;
 import io.kurrent.dbclient.proto.streams.StreamsOuterClass.ReadResp.ReadEvent;
 import io.kurrent.dbclient.proto.streams.StreamsOuterClass.ReadResp.ReadEvent.RecordedEvent;
 import io.ridgeline.api.forms.ReservedNames;
+import io.ridgeline.engine.request.MetadataStreams;
 import io.ridgeline.runtime.wire.ProtoOutput;
 import io.ridgeline.runtime.wire.RecordedEventWriter;
 import io.ridgeline.runtime.wire.StoredEvent;
@@ -80,7 +81,13 @@ public final class EventWriter {
                 event.createdMicros(),
                 (key, value) -> writeEntry(out, key, value));
         RecordedEventWriter.writeMetadata(out, RecordedEvent.CUSTOM_METADATA_FIELD_NUMBER, event);
-        RecordedEventWriter.writeData(out, RecordedEvent.DATA_FIELD_NUMBER, event);
+        if (event.type().equals(ReservedNames.SKIPPED_TYPE)
+                && MetadataStreams.isMetadata(event.stream())) {
+            // Clients parse the last event of such a stream, whatever its type.
+            out.text(RecordedEvent.DATA_FIELD_NUMBER, "{}");
+        } else {
+            RecordedEventWriter.writeData(out, RecordedEvent.DATA_FIELD_NUMBER, event);
+        }
         out.end(recorded, guess);
     }
 

@@ -5,6 +5,7 @@ import io.ridgeline.api.v1.ConsumeRequest;
 import io.ridgeline.api.v1.ConsumeResponse;
 import io.ridgeline.api.v1.RecordedEvent;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -46,7 +47,7 @@ final class OpenEvents implements Unanswered {
     }
 
     private final int attempts;
-    private final Predicate<RecordedEvent> isBeforeStart;
+    private final OpenIds ids;
 
     /// The events that the consumer has got, and whose verdict the group has not, by ordinal.
     private final Map<Long, Sent> sent = new LinkedHashMap<>();
@@ -54,16 +55,18 @@ final class OpenEvents implements Unanswered {
     /// The events of the open batch, up to a failure that is already known.
     private final SequencedMap<Long, Sent> open = new LinkedHashMap<>();
 
+    /// Set if no event of the batch could be sent, since this id of its first one is reserved.
+    private @Nullable ByteString awaitedId;
+
     private long batchId;
     private long generation;
     private int attempt;
     private long openedAtNanos;
 
     /// @param attempts the number of failures after which the group parks a stream
-    /// @param isBeforeStart selects events that count as handled
-    OpenEvents(int attempts, Predicate<RecordedEvent> isBeforeStart) {
+    OpenEvents(int attempts, OpenIds ids) {
         this.attempts = attempts;
-        this.isBeforeStart = isBeforeStart;
+        this.ids = ids;
     }
 
     @Override
@@ -71,7 +74,7 @@ final class OpenEvents implements Unanswered {
         openedAtNanos = nowNanos;
         if (batch.getGeneration() != generation) {
             // The group may have been reset, so earlier verdicts do not count.
-            sent.clear();
+            forget(_ -> true);
         }
         batchId = batch.getId();
         generation = batch.getGeneration();
@@ -79,12 +82,14 @@ final class OpenEvents implements Unanswered {
         List<RecordedEvent> unsent = new ArrayList<>();
         for (RecordedEvent event : batch.getEventsList()) {
             Sent known = sent.get(event.getOrdinal());
+            if (known == null && !ids.reserve(event.getId(), event.getOrdinal())) {
+                awaitedId = open.isEmpty() ? event.getId() : null;
+                break;
+            }
             Sent each = known == null ? new Sent(event) : known;
             sent.put(event.getOrdinal(), each);
             open.put(event.getOrdinal(), each);
-            if (isBeforeStart.test(event)) {
-                each.verdict = Verdict.HANDLED;
-            } else if (known == null) {
+            if (known == null) {
                 unsent.add(event);
             } else if (each.hasFailed()) {
                 break;
@@ -96,41 +101,43 @@ final class OpenEvents implements Unanswered {
     /// The verdict replaces a retry, which may be that of a timeout.
     @Override
     public void settle(ByteString id, Verdict verdict, String reason) {
-        Sent found = find(id, null);
-        found = found == null ? find(id, Verdict.RETRY) : found;
-        if (found != null) {
+        OptionalLong ordinal = ids.onAnswered(id);
+        Sent found = ordinal.isPresent() ? sent.get(ordinal.getAsLong()) : null;
+        if (found != null && (found.verdict == null || found.verdict == Verdict.RETRY)) {
             found.verdict = verdict;
             found.reason = reason;
         }
     }
 
-    private @Nullable Sent find(ByteString id, @Nullable Verdict verdict) {
-        for (Sent each : sent.values()) {
-            if (each.verdict == verdict && each.id.equals(id)) {
-                return each;
-            }
-        }
-        return null;
-    }
-
     @Override
     public void failUnsettled(long sentUpToNanos, String reason) {
-        for (Sent each : open.values()) {
+        for (Sent each : awaited()) {
             if (each.verdict == null) {
                 each.verdict = Verdict.RETRY;
                 each.reason = reason;
+                ids.onClosed(each.id);
             }
         }
+    }
+
+    /// {@return the events that the answer to the batch depends on}
+    private Collection<Sent> awaited() {
+        return awaitedId == null
+                ? open.values()
+                : sent.values().stream()
+                        .filter(each -> each.verdict == null && each.id.equals(awaitedId))
+                        .toList();
     }
 
     @Override
     public OptionalLong openSinceNanos() {
-        return open.isEmpty() ? OptionalLong.empty() : OptionalLong.of(openedAtNanos);
+        return awaited().isEmpty() ? OptionalLong.empty() : OptionalLong.of(openedAtNanos);
     }
 
     @Override
     public List<ConsumeRequest.Ack> takeAnswers() {
-        return isSettled() ? List.of(answer()) : List.of();
+        boolean isDue = awaitedId == null ? isSettled() : ids.isFree(awaitedId);
+        return isDue ? List.of(answer()) : List.of();
     }
 
     /// A consumer that has not answered the first event of its batch may have died of that batch.
@@ -178,6 +185,7 @@ final class OpenEvents implements Unanswered {
             ack.setHandled(ack.getHandled() + 1);
         }
         open.clear();
+        awaitedId = null;
         return ack.build();
     }
 
@@ -185,7 +193,14 @@ final class OpenEvents implements Unanswered {
         ack.setError(failed.reason).setPark(failed.verdict == Verdict.PARK || attempt >= attempts);
         if (ack.getPark()) {
             // The later events of the stream follow the failed one when it is replayed.
-            sent.values().removeIf(failed::isInStreamOf);
+            forget(failed::isInStreamOf);
         }
+    }
+
+    private void forget(Predicate<Sent> isForgotten) {
+        sent.values().stream()
+                .filter(isForgotten.and(each -> each.verdict == null))
+                .forEach(each -> ids.onClosed(each.id));
+        sent.values().removeIf(isForgotten);
     }
 }

@@ -9,7 +9,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.SequencedSet;
-import java.util.function.Predicate;
 
 /// The open events of a consumer of a work queue. Each is a batch of its own, so its verdict is an
 /// answer at once.
@@ -18,17 +17,20 @@ final class OpenWorkItems implements Unanswered {
     private record Item(
             ByteString id, long batch, long generation, long sentAtNanos, boolean isFirst) {}
 
-    private final Predicate<RecordedEvent> isBeforeStart;
+    private final OpenIds ids;
 
     /// The oldest first.
     private final SequencedSet<Item> open = new LinkedHashSet<>();
 
+    /// The events that were not sent, since their ids are reserved. They go back to the group once
+    /// these are free, so no content waits here.
+    private final List<Item> waiting = new ArrayList<>();
+
     private final List<ConsumeRequest.Ack> answers = new ArrayList<>();
     private long lastOrdinal = Long.MAX_VALUE;
 
-    /// @param isBeforeStart selects events that count as handled
-    OpenWorkItems(Predicate<RecordedEvent> isBeforeStart) {
-        this.isBeforeStart = isBeforeStart;
+    OpenWorkItems(OpenIds ids) {
+        this.ids = ids;
     }
 
     @Override
@@ -41,8 +43,8 @@ final class OpenWorkItems implements Unanswered {
                         batch.getGeneration(),
                         nowNanos,
                         event.getOrdinal() < lastOrdinal);
-        if (isBeforeStart.test(event)) {
-            answer(item, Verdict.HANDLED, "");
+        if (!ids.reserve(item.id, event.getOrdinal())) {
+            waiting.add(item);
             return List.of();
         }
         open.add(item);
@@ -52,6 +54,7 @@ final class OpenWorkItems implements Unanswered {
 
     @Override
     public void settle(ByteString id, Verdict verdict, String reason) {
+        var _ = ids.onAnswered(id);
         open.stream()
                 .filter(item -> item.id.equals(id))
                 .findFirst()
@@ -60,14 +63,17 @@ final class OpenWorkItems implements Unanswered {
 
     private void answer(Item item, Verdict verdict, String reason) {
         open.remove(item);
-        ConsumeRequest.Ack.Builder ack =
-                ConsumeRequest.Ack.newBuilder().setBatch(item.batch).setGeneration(item.generation);
+        ConsumeRequest.Ack.Builder ack = unhandled(item);
         if (verdict == Verdict.HANDLED) {
             ack.setHandled(1);
         } else {
             ack.setError(reason).setPark(verdict == Verdict.PARK);
         }
         answers.add(ack.build());
+    }
+
+    private static ConsumeRequest.Ack.Builder unhandled(Item item) {
+        return ConsumeRequest.Ack.newBuilder().setBatch(item.batch).setGeneration(item.generation);
     }
 
     @Override
@@ -78,12 +84,14 @@ final class OpenWorkItems implements Unanswered {
     @Override
     public void failUnsettled(long sentUpToNanos, String reason) {
         while (!open.isEmpty() && sentUpToNanos - open.getFirst().sentAtNanos >= 0) {
+            ids.onClosed(open.getFirst().id);
             answer(open.getFirst(), Verdict.RETRY, reason);
         }
     }
 
     @Override
     public List<ConsumeRequest.Ack> takeAnswers() {
+        waiting.removeIf(item -> ids.isFree(item.id) && answers.add(unhandled(item).build()));
         List<ConsumeRequest.Ack> due = List.copyOf(answers);
         answers.clear();
         return due;

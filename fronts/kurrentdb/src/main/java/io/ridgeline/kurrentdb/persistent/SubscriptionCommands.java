@@ -30,8 +30,10 @@ import io.ridgeline.kurrentdb.call.FrontCall;
 import io.ridgeline.kurrentdb.event.Filters;
 import io.ridgeline.kurrentdb.link.LinkCursor;
 import io.ridgeline.kurrentdb.link.LinkStream;
+import io.ridgeline.runtime.group.feed.GroupSelection;
 import io.ridgeline.runtime.refusal.RefusedException;
 import java.util.Comparator;
+import java.util.Optional;
 
 /// Serves the calls that create, change, show and delete persistent subscriptions.
 public final class SubscriptionCommands {
@@ -113,23 +115,39 @@ public final class SubscriptionCommands {
                 .ifPresentOrElse(
                         links -> events.setFilter(links.events().filter()),
                         () -> events.setStream(name.stream()));
-        return SubscriptionSettings.of(name, options.getSettings(), Long.toString(first))
-                .toRequest(events.build(), call.config().kurrentdb().workQueues())
-                .setStart(first == END ? atEnd() : after(lastOrdinalBefore(name, first)));
+        CreateGroupRequest.Builder create =
+                SubscriptionSettings.of(name, options.getSettings(), Long.toString(first))
+                        .toRequest(events.build(), call.config().kurrentdb().workQueues());
+        LinkStream links = name.links().orElse(null);
+        if (first == END) {
+            return create.setStart(atEnd());
+        } else if (links != null) {
+            return create.setStart(atLink(name, links, first));
+        }
+        return first == 0 ? create : startingAt(first, name.stream(), create);
     }
 
-    /// {@return the ordinal of the last event below a revision; −1 if there is none}
-    private long lastOrdinalBefore(SubscriptionName name, long revision) {
-        LinkStream links = name.links().orElse(null);
-        if (links != null) {
-            return LinkCursor.at(call, links, revision).passedOrdinal();
+    /// Only this front counts links, so a group cannot wait for one that does not exist yet.
+    private GroupStart atLink(SubscriptionName name, LinkStream links, long revision) {
+        LinkCursor cursor = LinkCursor.at(call, links, revision);
+        if (cursor.next() < revision) {
+            throw RefusedException.invalid(
+                    "revision",
+                    "is %s, but the next revision of %s is %s; revisions of another store do not carry over, so start at one that exists, or at the end"
+                            .formatted(revision, name.stream(), cursor.next()));
         }
-        return revision == 0
-                ? -1
-                : new SubscriptionProgress(call)
-                        .lastUpTo(name.stream(), revision - 1)
-                        .map(SubscriptionProgress.Place::ordinal)
-                        .orElse(-1L);
+        return after(cursor.passedOrdinal());
+    }
+
+    private CreateGroupRequest.Builder startingAt(
+            long revision, String stream, CreateGroupRequest.Builder create) {
+        Optional<SubscriptionProgress.Place> before =
+                new SubscriptionProgress(call).lastUpTo(stream, revision - 1);
+        if (before.filter(event -> event.revision() == revision - 1).isEmpty()) {
+            create.getDefinitionBuilder()
+                    .putLabels(GroupSelection.FIRST_VERSION_LABEL, Long.toString(revision));
+        }
+        return create.setStart(after(before.map(SubscriptionProgress.Place::ordinal).orElse(-1L)));
     }
 
     private static GroupStart atEnd() {

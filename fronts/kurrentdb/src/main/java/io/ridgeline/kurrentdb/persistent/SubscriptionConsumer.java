@@ -22,7 +22,6 @@ import java.util.OptionalLong;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Serves `Read`: makes a consumer a member of the subscription's group, and sends the heartbeats
@@ -36,6 +35,9 @@ public final class SubscriptionConsumer {
 
     /// The client for Python holds an acknowledgement back for up to 200 ms.
     private static final int WORK_TIMEOUT_MILLIS_MIN = 300;
+
+    /// After a timeout, an id stays reserved for another timeout, or this time if that is longer.
+    private static final long LATE_ANSWER_NANOS_MIN = TimeUnit.SECONDS.toNanos(30);
 
     private final FrontCall call;
     private final ReadReq.Options options;
@@ -72,12 +74,11 @@ public final class SubscriptionConsumer {
         this.options = options;
         this.settings = settings;
         messages = new ConsumerEvents(call, settings, options.getUuidOption().hasString());
-        long first = settings.firstRevision();
-        Predicate<RecordedEvent> isBeforeStart = event -> messages.revisionOf(event) < first;
+        OpenIds ids = new OpenIds(Math.max(timeoutNanos(), LATE_ANSWER_NANOS_MIN), System::nanoTime);
         events =
                 isWorkQueue
-                        ? new OpenWorkItems(isBeforeStart)
-                        : new OpenEvents(settings.info().getMaxRetryCount() + 1, isBeforeStart);
+                        ? new OpenWorkItems(ids)
+                        : new OpenEvents(settings.info().getMaxRetryCount() + 1, ids);
         member = call.store().store().consume(new GroupListener());
     }
 
@@ -262,6 +263,11 @@ public final class SubscriptionConsumer {
         @Override
         public String connectionName() {
             return call.subscriberName();
+        }
+
+        @Override
+        public boolean canMove() {
+            return call.canMove();
         }
 
         @Override

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 record SubscriptionSettings(SubscriptionInfo info) {
     private static final String LABEL = GroupSelection.KURRENTDB_LABEL;
 
-    /// The start in the last update. Deliveries depend only on the original one in [#LABEL].
+    /// The start in the last update. [#LABEL] keeps the original one.
     private static final String SHOWN_START_LABEL = LABEL + ".start";
 
     private static final String SINGLE = "DispatchToSingle";
@@ -163,12 +163,6 @@ record SubscriptionSettings(SubscriptionInfo info) {
             case SINGLE, BY_CORRELATION -> GroupAffinity.GROUP_AFFINITY_ALL;
             default -> GroupAffinity.GROUP_AFFINITY_UNSPECIFIED;
         };
-    }
-
-    /// {@return the lowest revision to send} It matters for a subscription that begins beyond the
-    /// end of its stream.
-    long firstRevision() {
-        return info.getStartFrom().matches("[0-9]{1,18}") ? Long.parseLong(info.getStartFrom()) : 0;
     }
 
     /// {@return a request that gives a group these settings} As in KurrentDB, retries follow at

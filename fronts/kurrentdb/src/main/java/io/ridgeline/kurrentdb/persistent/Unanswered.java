@@ -24,11 +24,11 @@ sealed interface Unanswered permits OpenEvents, OpenWorkItems {
 
     /// Opens a batch.
     ///
-    /// @return the events to send to the consumer
+    /// @return the events to send to the consumer. They end before one whose id is [reserved
+    ///   for another event][OpenIds]; an answer later returns that one to the group unhandled
     List<RecordedEvent> open(ConsumeResponse.Batch batch, long nowNanos);
 
-    /// Takes the verdict on an event. Ids are unique only within a partition key, so each verdict
-    /// settles one event. An unknown id is ignored.
+    /// Takes the verdict on an event. An unknown id is ignored.
     void settle(ByteString id, Verdict verdict, String reason);
 
     /// {@return the time at which the oldest open event was sent; empty without one}

@@ -13,14 +13,15 @@ import java.util.Set;
 /// The properties that clients of KurrentDB add to the metadata of an event when they trace an
 /// append. A retry has other values.
 final class TraceContext {
-    private static final Set<String> PROPERTIES = Set.of("$traceId", "$spanId");
+    private static final Set<String> PROPERTIES =
+            Set.of("$traceId", "$spanId", "$traceparent", "$tracestate");
     private static final JsonFactory JSON = new JsonFactory();
 
     private TraceContext() {}
 
     /// {@return whether metadata may have a trace context}
     static boolean mayBeIn(ByteString metadata) {
-        return metadata.toStringUtf8().contains("$spanId");
+        return PROPERTIES.stream().anyMatch(metadata.toStringUtf8()::contains);
     }
 
     /// {@return whether two JSON objects are equal apart from their trace contexts}

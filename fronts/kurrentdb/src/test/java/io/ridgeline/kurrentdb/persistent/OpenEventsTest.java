@@ -9,9 +9,13 @@ import io.ridgeline.kurrentdb.persistent.Unanswered.Verdict;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// An event is written as its stream and its ordinal, such as `a1`. That text is also its id.
+/// An event is written as its stream and its ordinal, such as `a1`. That text is also its id,
+/// unless another follows, as in `a1=x`.
 class OpenEventsTest {
-    private final OpenEvents events = new OpenEvents(3, _ -> false);
+    private static final long GRACE = 100;
+
+    private long now;
+    private final OpenEvents events = new OpenEvents(3, new OpenIds(GRACE, () -> now));
     private long generation = 1;
 
     /// {@return the events that the consumer gets}
@@ -20,9 +24,9 @@ class OpenEventsTest {
                 ConsumeResponse.Batch.newBuilder().setGeneration(generation).setAttempt(attempt);
         for (String name : names) {
             batch.addEventsBuilder()
-                    .setId(ByteString.copyFromUtf8(name))
+                    .setId(ByteString.copyFromUtf8(name.replaceFirst(".*=", "")))
                     .setStream(name.substring(0, 1))
-                    .setOrdinal(Long.parseLong(name.substring(1)));
+                    .setOrdinal(Long.parseLong(name.substring(1, 2)));
         }
         return events.open(batch.build(), 0).stream()
                 .map(event -> event.getId().toStringUtf8())
@@ -119,5 +123,47 @@ class OpenEventsTest {
         settle(Verdict.HANDLED, "a1", "a3");
         assertThat(events.answer())
                 .isEqualTo(ConsumeRequest.Ack.newBuilder().setGeneration(1).setHandled(1).build());
+    }
+
+    @Test
+    void aBatchEndsBeforeASecondEventWithAnOpenId() {
+        assertThat(open(1, "a1=x", "b2", "c3=x", "d4")).containsExactly("x", "b2");
+        settle(Verdict.HANDLED, "x", "b2");
+        assertThat(answer()).isEqualTo("2");
+
+        assertThat(open(1, "c3=x", "d4")).containsExactly("x", "d4");
+    }
+
+    @Test
+    void aBatchThatBeginsWithAnOpenIdGoesBackOnceThatIsAnswered() {
+        openBehindAnUnansweredEvent();
+
+        settle(Verdict.HANDLED, "x");
+
+        assertThat(events.takeAnswers()).map(ConsumeRequest.Ack::getHandled).containsExactly(0);
+        assertThat(open(1, "c3=x", "b2=x")).containsExactly("x");
+        assertThat(events.isSettled()).isFalse();
+    }
+
+    @Test
+    void orOnceThatHasTimedOutAndNoLateAnswerHasCome() {
+        openBehindAnUnansweredEvent();
+        assertThat(events.openSinceNanos()).isPresent();
+        events.failUnsettled(0, "late");
+        assertThat(events.openSinceNanos()).isEmpty();
+        assertThat(events.takeAnswers()).isEmpty();
+
+        now += GRACE;
+
+        assertThat(events.takeAnswers())
+                .containsExactly(ConsumeRequest.Ack.newBuilder().setGeneration(1).build());
+    }
+
+    private void openBehindAnUnansweredEvent() {
+        open(1, "a1", "b2=x");
+        settle(Verdict.PARK, "a1");
+        answer();
+        assertThat(open(1, "c3=x")).isEmpty();
+        assertThat(events.takeAnswers()).isEmpty();
     }
 }

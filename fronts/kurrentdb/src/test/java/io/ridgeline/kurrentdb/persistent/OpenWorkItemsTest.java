@@ -11,7 +11,10 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class OpenWorkItemsTest {
-    private final OpenWorkItems items = new OpenWorkItems(event -> event.getVersion() == 0);
+    private static final long GRACE = 100;
+
+    private long now;
+    private final OpenWorkItems items = new OpenWorkItems(new OpenIds(GRACE, () -> now));
 
     /// Opens an event whose batch, version and time are one number.
     private List<RecordedEvent> open(int number, String id) {
@@ -36,19 +39,49 @@ class OpenWorkItemsTest {
     }
 
     @Test
-    void anEventBeforeTheStartIsAnsweredWithoutTheConsumer() {
-        assertThat(open(0, "a")).isEmpty();
-        assertThat(answered()).containsExactly(0L);
+    void anEventWithAnOpenIdGoesBackUnhandledOnceThatIsAnswered() {
+        open(1, "a");
+        assertThat(open(2, "a")).isEmpty();
+        acknowledge("unknown");
+        assertThat(answered()).isEmpty();
+
+        acknowledge("a");
+
+        assertThat(items.takeAnswers())
+                .containsExactly(
+                        ConsumeRequest.Ack.newBuilder().setBatch(1).setHandled(1).build(),
+                        ConsumeRequest.Ack.newBuilder().setBatch(2).build());
+        assertThat(open(2, "a")).hasSize(1);
     }
 
     @Test
-    void eachVerdictSettlesOneEventWithItsId() {
+    void aLateAnswerSettlesNoOtherEvent() {
+        open(1, "a");
+        items.failUnsettled(1, "late");
+        assertThat(open(2, "a")).isEmpty();
+        assertThat(open(1, "a")).as("the retry").hasSize(1);
+
+        acknowledge("a");
+        assertThat(answered()).containsExactly(1L, 1L);
+        acknowledge("a");
+
+        assertThat(items.takeAnswers())
+                .containsExactly(ConsumeRequest.Ack.newBuilder().setBatch(2).build());
+    }
+
+    @Test
+    void anAnswerThatNeverComesBlocksItsIdOnlyForAWhile() {
         open(1, "a");
         open(2, "a");
-        acknowledge("a");
-        acknowledge("unknown");
+        now += 2 * GRACE;
+        assertThat(answered()).isEmpty();
+        items.failUnsettled(1, "late");
         assertThat(answered()).containsExactly(1L);
-        assertThat(items.openSinceNanos()).hasValue(2);
+
+        now += GRACE;
+
+        assertThat(answered()).containsExactly(2L);
+        assertThat(open(2, "a")).hasSize(1);
     }
 
     @Test

@@ -72,7 +72,7 @@ class SubscriptionSettingsTest {
                                         .setRetries(request.getRetries())
                                         .build()))
                 .isEqualTo(settings);
-        assertThat(settings.firstRevision()).isEqualTo(5);
+        assertThat(settings.info().getStartFrom()).isEqualTo("5");
     }
 
     @Test

@@ -94,13 +94,14 @@ public final class KurrentDbFront implements Front {
 
     @Override
     public ShownEvent visiblePart(ShownEvent event) {
+        boolean isRemovedMetadata = event.stream().isMetadata() && event.type().equals("$skipped");
         return new ShownEvent(
                 StreamId.of(event.stream().name()),
                 event.version(),
                 event.id(),
                 event.type(),
                 "",
-                event.data(),
+                isRemovedMetadata ? "{}" : event.data(),
                 event.metadata());
     }
 

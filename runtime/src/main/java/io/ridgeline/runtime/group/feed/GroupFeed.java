@@ -39,6 +39,7 @@ public final class GroupFeed implements EventFeed {
     private final GroupSelection selection;
     private final EventFilter indexFilter;
     private final SortedMap<PartitionId, Long> origin;
+    private final long firstVersion;
     private final Runnable wake;
     private final List<ScanLane> begun = new ArrayList<>();
     private @Nullable EventScan scan;
@@ -58,6 +59,7 @@ public final class GroupFeed implements EventFeed {
         this.selection = selection;
         this.indexFilter = selection.indexFilter(streams);
         this.origin = origin.byPartition();
+        this.firstVersion = origin.firstVersion();
         this.wake = wake;
         reached = origin.after();
     }
@@ -152,6 +154,7 @@ public final class GroupFeed implements EventFeed {
         public boolean accept(StoredEvent event) {
             long ordinal = event.ordinal();
             if (ordinal <= origin.getOrDefault(event.partition(), -1L)
+                    || event.content().version() < firstVersion
                     || !selection.matches(event.transaction(), event.content())) {
                 return true;
             }

@@ -93,7 +93,7 @@ public record GroupPlaces(NodeContext context, ReadService reads) {
                         .mapToLong(partition -> ordinals.getOrDefault(partition.id(), -1L))
                         .min()
                         .orElseThrow();
-        return new GroupOrigin(Math.max(after, lowest), ordinals);
+        return new GroupOrigin(Math.max(after, lowest), ordinals, 0);
     }
 
     /// Checks an ordinal from a client, which becomes a checkpoint and so raises the clock. Does

@@ -32,6 +32,10 @@ public final class GroupSelection {
     /// The label in which a persistent subscription of KurrentDB keeps its settings.
     public static final String KURRENTDB_LABEL = "kurrentdb";
 
+    /// The label with which such a subscription asks to begin at a version that its stream may not
+    /// have yet. It becomes part of the [GroupOrigin] when the group is created.
+    public static final String FIRST_VERSION_LABEL = KURRENTDB_LABEL + ".first-version";
+
     private static final int DEFINITION_BYTES_MAX = 16 << 10;
 
     /// The objects for one label, here and in the status of the group.

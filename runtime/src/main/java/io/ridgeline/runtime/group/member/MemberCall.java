@@ -199,6 +199,15 @@ public final class MemberCall {
         submit(() -> close(reason));
     }
 
+    /// Ends the call like [#end], unless its client would only come back to this node.
+    void sendAway(Refusal reason) {
+        submit(() -> {
+            if (client.canMove()) {
+                close(reason);
+            }
+        });
+    }
+
     private void submit(Runnable input) {
         inputs.add(input);
         wake();

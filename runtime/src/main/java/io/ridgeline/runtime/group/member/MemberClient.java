@@ -24,6 +24,11 @@ public interface MemberClient {
         return true;
     }
 
+    /// {@return whether the client would join at another node if this one sent it away}
+    default boolean canMove() {
+        return true;
+    }
+
     /// Allows the client further messages.
     default void request(int messages) {}
 

@@ -93,15 +93,15 @@ public final class Members {
         bySession.values().forEach(member -> member.stepIfOverdue(threads));
     }
 
-    /// Ends the calls that are open.
-    public void endAll(Refusal reason) {
-        bySession.values().forEach(member -> member.end(reason));
+    /// Ends the open calls whose clients can move to another node.
+    public void sendAway(Refusal reason) {
+        bySession.values().forEach(member -> member.sendAway(reason));
     }
 
     /// Ends all calls, because the node is stopping. Blocks for a moment, until the leader knows.
     public void stop() {
         isStopping = true;
-        endAll(Refusal.stopping());
+        bySession.values().forEach(member -> member.end(Refusal.stopping()));
         CompletableFuture.allOf(
                         bySession.values().stream()
                                 .map(MemberCall::done)
