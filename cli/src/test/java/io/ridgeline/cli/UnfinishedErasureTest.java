@@ -38,7 +38,8 @@ import org.junit.jupiter.api.io.TempDir;
 /// Commands against a node that has a fenced replica with one erasure, and whose receipts are those
 /// of release 0.3.
 class UnfinishedErasureTest {
-    private final FakeServer server = new FakeServer(new InMemoryEventStore(), "n1");
+    private final InMemoryEventStore store = new InMemoryEventStore();
+    private final FakeServer server = new FakeServer(store, "n1");
     private final List<String> changes = new CopyOnWriteArrayList<>();
     private volatile boolean erasesOnlyAfterRejoin;
     private volatile boolean listsErasures = true;
@@ -49,6 +50,7 @@ class UnfinishedErasureTest {
     @BeforeEach
     void start() {
         FakeServer.cluster(List.of(server), List.of(Set.of(0, 1, 2, 3)));
+        store.append("ann", "Told", 1);
         server.serve(new FencedReplica());
         server.serve(new Eraser());
     }

@@ -13,26 +13,34 @@ import io.ridgeline.engine.request.AppendResult;
 import io.ridgeline.engine.request.ExecuteTransaction;
 import io.ridgeline.engine.request.PartitionPosition;
 import io.ridgeline.engine.request.QueryCondition;
+import io.ridgeline.engine.request.SnapshotStreams;
 import io.ridgeline.engine.state.PartitionStatus;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
+import io.ridgeline.spi.event.NewEvent;
 import io.ridgeline.spi.event.Query;
 import io.ridgeline.spi.event.Slots;
+import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
+import io.ridgeline.spi.event.Trim;
 import io.ridgeline.spi.quorum.Quorum;
 import io.ridgeline.spi.storage.Search;
+import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 /// The parts of splits that the simulator's checker does not model: recoveries, and hints to the
 /// storage.
 class ReshardingTest {
     private static final String KEY = "key";
+    private static final StreamKey STREAM = new StreamKey(KEY, KEY);
     private static final PartitionId PARENT = new PartitionId(0);
     private static final Lineage SPLIT =
             Lineage.NONE
@@ -90,15 +98,23 @@ class ReshardingTest {
 
     /// {@return the result of an append to the child whose key must have no event after a position}
     private AppendResult appendAfter(PartitionPosition position) {
+        return execute(
+                CHILD,
+                Transaction.of(KEY, List.of(SingleNode.event(++events, KEY, ""))),
+                List.of(new QueryCondition(Query.ALL, position)));
+    }
+
+    private AppendResult execute(
+            PartitionId partition, Transaction transaction, List<AppendCondition> conditions) {
         List<AppendResult> answers = new ArrayList<>();
-        Node coordinator = Objects.requireNonNull(cluster.coordinator(CHILD));
+        Node coordinator = Objects.requireNonNull(cluster.coordinator(partition));
         coordinator
                 .shard()
                 .onExecute(
                         new ExecuteTransaction(
-                                CHILD,
-                                Transaction.of(KEY, List.of(SingleNode.event(++events, KEY, ""))),
-                                List.of(new QueryCondition(Query.ALL, position)),
+                                partition,
+                                transaction,
+                                conditions,
                                 cluster.now + 2 * SECOND,
                                 0,
                                 List.of(),
@@ -172,6 +188,55 @@ class ReshardingTest {
         assertAppends(a, CHILD, 2);
         cluster.run(10 * SECOND);
         cluster.assertReplicasEqual();
+    }
+
+    @Test
+    void aSnapshotTrimsTheOneInTheParent() {
+        execute(PARENT, snapshot());
+        split();
+
+        execute(CHILD, snapshot());
+
+        assertThat(firstSnapshotInParent()).isOne();
+    }
+
+    @Test
+    void soDoesATrimOfItsStream() {
+        execute(PARENT, snapshot());
+        split();
+
+        execute(CHILD, new Trim(STREAM, 0, 0).toTransaction(new UUID(1, 1), 0));
+
+        assertThat(firstSnapshotInParent()).isOne();
+    }
+
+    private Transaction snapshot() {
+        ByteBuffer empty = ByteBuffer.allocate(0);
+        return Transaction.of(
+                KEY,
+                List.of(
+                        new NewEvent(
+                                new UUID(2, ++events),
+                                SnapshotStreams.of(STREAM).stream(),
+                                SnapshotStreams.TYPE,
+                                "",
+                                1_000,
+                                0,
+                                List.of(),
+                                empty,
+                                empty)));
+    }
+
+    private void execute(PartitionId partition, Transaction transaction) {
+        assertThat(execute(partition, transaction, List.of()))
+                .isInstanceOf(AppendResult.Appended.class);
+    }
+
+    private long firstSnapshotInParent() {
+        StreamKey snapshots = SnapshotStreams.of(STREAM);
+        return Objects.requireNonNull(a.shard().reader(PARENT))
+                .firstVersions(Set.of(snapshots), status(a, PARENT).watermark().index())
+                .getOrDefault(snapshots, 0L);
     }
 
     @Test

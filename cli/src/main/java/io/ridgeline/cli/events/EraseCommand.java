@@ -13,9 +13,11 @@ import io.ridgeline.client.Erase;
 import io.ridgeline.client.EraseResult;
 import io.ridgeline.client.ErasureReceipt;
 import io.ridgeline.client.Erasures;
+import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.Outcome;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.RidgelineException;
+import io.ridgeline.client.Source;
 import io.ridgeline.client.Tag;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -123,12 +125,15 @@ public final class EraseCommand extends Subcommand {
             id = UUID.randomUUID().toString();
         }
         try (RidgelineClient client = server.connect(terminal())) {
-            JsonFields json = onlyReceipt ? new JsonFields() : erase(client.erasures());
+            JsonFields json = onlyReceipt ? new JsonFields() : erase(client);
             if (confirmation.dryRun) {
                 return 0;
             }
             // A receipt covers only the erasures before it, so the search comes first.
             long remaining = selections > 0 ? client.erasures().preview(selection()).events() : 0;
+            if (onlyReceipt && remaining == 0) {
+                requireExisting(client);
+            }
             ErasureReceipt receipt = awaitReceipt(client.erasures());
             if (selections > 0) {
                 if (waits && remaining == 0) {
@@ -161,7 +166,41 @@ public final class EraseCommand extends Subcommand {
         return partitionKey == null ? events : events.underKey(partitionKey);
     }
 
-    private JsonFields erase(Erasures erasures) {
+    /// Tells a name that has never had events, and is probably misspelt, from one that is erased
+    /// already. Erased events lose their tags, so this cannot be done for every selection.
+    private void requireExisting(RidgelineClient client) {
+        try {
+            if (stream != null && !hasHadEvents(client, stream)) {
+                throw new UserError(
+                        "NOT_FOUND",
+                        "stream '%s' has never had events, so nothing is erased; check its name and --partition-key"
+                                .formatted(stream),
+                        Map.of("stream", stream));
+            }
+            // An erasure leaves notices under the key, even if all its events were trimmed.
+            if (key != null && client.read(Source.key(key)).erasureNotices().first().isEmpty()) {
+                throw new UserError(
+                        "NOT_FOUND",
+                        "partition key '%s' has no events, so nothing is erased; check its name"
+                                .formatted(key),
+                        Map.of("key", key));
+            }
+        } catch (RidgelineException e) {
+            // An eraser need not have the right to read.
+            if (e.code() != ErrorCode.PERMISSION_DENIED) {
+                throw e;
+            }
+        }
+    }
+
+    private boolean hasHadEvents(RidgelineClient client, String name) {
+        String under = Objects.requireNonNullElse(partitionKey, name);
+        return Stream.of(name, "$$" + name)
+                .anyMatch(each -> client.range(each, under).lastVersion() >= 0);
+    }
+
+    private JsonFields erase(RidgelineClient client) {
+        Erasures erasures = client.erasures();
         if (confirmation.dryRun) {
             EraseResult preview = erasures.preview(selection());
             print("dry run", "would erase " + describe(preview), ErasureJson.result(preview, true));
@@ -181,6 +220,9 @@ public final class EraseCommand extends Subcommand {
                             e.getMessage() + "; repeat the command with --id " + id,
                             Map.of("id", String.valueOf(id)))
                     : e;
+        }
+        if (result.events() == 0) {
+            requireExisting(client);
         }
         if (!common.json) {
             print("erased", describe(result), new JsonFields());

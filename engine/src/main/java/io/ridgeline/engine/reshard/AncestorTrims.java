@@ -5,6 +5,7 @@ import io.ridgeline.engine.log.ReplicaLog;
 import io.ridgeline.engine.request.AppendResult;
 import io.ridgeline.engine.request.AppendResult.Indeterminate.Cause;
 import io.ridgeline.engine.request.ExecuteTransaction;
+import io.ridgeline.engine.request.SnapshotStreams;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
@@ -32,9 +33,21 @@ final class AncestorTrims {
         this.executor = executor;
     }
 
-    /// {@return a trim that is acknowledged only once the ancestors have it, too}
+    /// {@return whether a write trims a stream} A snapshot trims the one before it, which may be in
+    /// an ancestor.
+    static boolean trims(Transaction transaction, ReplicaLog log) {
+        return transaction.isTrim()
+                || (SnapshotStreams.isIn(transaction)
+                        && log.ancestry().logsOf(transaction.partitionKey()).size() > 1);
+    }
+
+    /// {@return a write that is acknowledged only once the ancestors have its trim, too}
     ExecuteTransaction withAncestors(ExecuteTransaction trim) {
-        StreamKey stream = Trim.of(trim.transaction()).stream();
+        Transaction transaction = trim.transaction();
+        StreamKey stream =
+                transaction.isTrim()
+                        ? Trim.of(transaction).stream()
+                        : transaction.streams().getFirst();
         return trim.withReply(result -> {
             if (result instanceof AppendResult.Appended) {
                 steps.add(() ->

@@ -78,7 +78,9 @@ public final class ChildRouter {
         PartitionReplica replica = host.replicaOf(owner);
         if (replica == null || !mustWait(replica)) {
             executor.accept(
-                    request.transaction().isTrim() && replica != null && replica.isCoordinating()
+                    replica != null
+                                    && replica.isCoordinating()
+                                    && AncestorTrims.trims(request.transaction(), replica.log())
                             ? trims.withAncestors(routed)
                             : routed);
         } else if (step != null

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 /// Decides which web pages may use the API. A page of another origin needs a token, since a browser
 /// adds nothing else by its own choice. Without logins, such a page never writes.
 final class BrowserPolicy {
-    private static final String EXPOSED_HEADERS = "ETag, Location, Retry-After";
+    private static final String EXPOSED_HEADERS = "ETag, Location, Retry-After, Warning";
 
     private final Node node;
     private final AccessControl access;

@@ -455,6 +455,15 @@ class ErasureIT {
         assertThat(cli().run("erase", "--stream", "cli-1", "--yes", "--wait").out())
                 .contains("erased: 1 event", "postgres  finished")
                 .doesNotContain("Not all");
+
+        client.trim("cli-1").keepLast(0).send();
+        for (String option : List.of("--stream", "--key")) {
+            for (String mode : List.of("--yes", "--receipt")) {
+                assertThat(cli().error(1, "erase", option, "cil-1", mode).toString())
+                        .contains("NOT_FOUND", "cil-1");
+            }
+            assertThat(cli().run("erase", option, "cli-1", "--yes").exit()).as("a repeat").isZero();
+        }
     }
 
     @Test

@@ -468,6 +468,39 @@ class GroupsIT {
     }
 
     @Test
+    void errorsAreTrimmedOnceNoStreamIsParkedWithThem() throws IOException {
+        try (Node own =
+                        Node.on(FOLDER.resolve("errors"))
+                                .with("ridgeline.partitions", "1")
+                                .with("ridgeline.groups.history", "1s")
+                                .start();
+                RidgelineClient direct = RidgelineClient.connect("127.0.0.1:" + own.port())) {
+            direct.append("bad").event("Happened", "{}").send();
+            for (String group : List.of("gone", "kept")) {
+                try (GroupMember _ =
+                        direct.group(group)
+                                .attempts(1)
+                                .listener(QUIET)
+                                .start(_ -> {
+                                    throw new IllegalStateException("error of " + group);
+                                })) {
+                    until(() -> direct.groups().status(group).parkedStreams() == 1);
+                }
+            }
+
+            direct.groups().delete("gone", false);
+            until(() -> SegmentFiles.count(own.data(), "$trim/$groups/errors") > 0);
+            assertThat(direct.groups().parked("kept", "", 0).streams())
+                    .singleElement()
+                    .satisfies(parked -> assertThat(parked.error()).contains("error of kept"));
+
+            long trims = SegmentFiles.count(own.data(), "$trim/$groups/errors");
+            direct.groups().delete("kept", false);
+            until(() -> SegmentFiles.count(own.data(), "$trim/$groups/errors") > trims);
+        }
+    }
+
+    @Test
     void aNodeThatStopsStoresTheProgressFirst() {
         try (GroupMember _ = record(client.group("restart").streamPrefix("restart-"))) {
             client.group("restart").await(append("restart-a"), PATIENCE);

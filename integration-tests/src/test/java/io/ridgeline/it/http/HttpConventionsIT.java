@@ -58,6 +58,27 @@ class HttpConventionsIT {
     }
 
     @Test
+    void aPrefixThatEndsWithAStarIsLiteralAndGetsAWarning() {
+        http.append("/streams/star-1", "{'type':'A'}");
+        assertThat(http.types("/events?prefix=star-*")).isEmpty();
+
+        for (String prefix : List.of("star-*", "star-")) {
+            String filter = "{'filter':{'prefixes':['" + prefix + "']}}";
+            assertThat(
+                            List.of(
+                                    http.given().get("/events?prefix=" + prefix),
+                                    http.given().get("/keys/star-1?prefix=" + prefix),
+                                    http.given().get("/streams?prefix=" + prefix),
+                                    http.with(filter).put("/groups/star" + prefix.length())))
+                    .allSatisfy(response -> {
+                        assertThat(response.statusCode()).isBetween(200, 201);
+                        assertThat(String.valueOf(response.header("Warning")).contains("wildcard"))
+                                .isEqualTo(prefix.endsWith("*"));
+                    });
+        }
+    }
+
+    @Test
     void deletingAStreamThatDoesNotExistIsNoSuccess() {
         http.append("/streams/customer-7?partitionKey=tenant", "{'type':'A'}");
 

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;
+import io.grpc.stub.MetadataUtils;
 import io.restassured.RestAssured;
 import io.ridgeline.api.v1.EventStoreGrpc;
 import io.ridgeline.api.v1.GetNodeDetailsRequest;
@@ -29,6 +31,7 @@ import io.ridgeline.it.process.Processes;
 import io.ridgeline.it.process.Prometheus;
 import io.ridgeline.it.process.SlowDisk;
 import io.ridgeline.it.process.TestEnvironment;
+import io.ridgeline.it.wire.Http;
 import io.ridgeline.it.wire.OtlpReceiver;
 import java.io.IOException;
 import java.nio.file.FileSystem;
@@ -374,6 +377,35 @@ class MonitoringIT {
     }
 
     @Test
+    void theHeadersOfARequestCanCarryItsTrace() {
+        String trace = "c".repeat(32);
+        Metadata headers = new Metadata();
+        headers.put(
+                Metadata.Key.of("traceparent", Metadata.ASCII_STRING_MARSHALLER),
+                "00-" + trace + "-1111111111111111-01");
+        headers.put(Metadata.Key.of("tracestate", Metadata.ASCII_STRING_MARSHALLER), "dd=s:1");
+        cluster.node(2)
+                .events()
+                .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
+                .append(Requests.append(Requests.event("traced", "Seen", "{}")));
+        new Http(cluster.node(2).managementPort())
+                .with("{'type':'Seen'}")
+                .header("traceparent", "00-" + trace + "-2222222222222222-01")
+                .header("tracestate", "dd=s:1")
+                .post("/streams/traced")
+                .then()
+                .statusCode(201);
+
+        eventually(() ->
+                assertThat(List.of("1111111111111111", "2222222222222222"))
+                        .map(parent -> tree(trace, parent))
+                        .allMatch(tree -> tree.startsWith("append@n2(coordinate@n1(")));
+        assertThat(receiver.spans())
+                .filteredOn(span -> span.trace().equals(trace))
+                .allMatch(span -> span.state().equals("dd=s:1"));
+    }
+
+    @Test
     void onlySampledWritesAreTraced() {
         String trace = "b".repeat(32);
         try (RidgelineClient direct =
@@ -390,7 +422,7 @@ class MonitoringIT {
                         .isEqualTo(
                                 "append@n1(confirm fsync order queue quorum replicate reply store@n2(fsync queue) store@n3(fsync queue))"));
         assertThat(receiver.spans())
-                .allMatch(span -> span.trace().matches("a+|b+") && span.nanos() >= 0);
+                .allMatch(span -> span.trace().matches("a+|b+|c+") && span.nanos() >= 0);
     }
 
     /// {@return the descendants of a span, sorted by name}

@@ -23,7 +23,13 @@ public final class OtlpReceiver extends TraceServiceGrpc.TraceServiceImplBase
 
     /// A span with its node, and its ids in hexadecimal.
     public record ReceivedSpan(
-            String node, String name, String trace, String id, String parent, long nanos) {}
+            String node,
+            String name,
+            String trace,
+            String id,
+            String parent,
+            String state,
+            long nanos) {}
 
     /// Starts to listen on a free port.
     public OtlpReceiver() throws IOException {
@@ -66,6 +72,7 @@ public final class OtlpReceiver extends TraceServiceGrpc.TraceServiceImplBase
                                             hex(span.getTraceId()),
                                             hex(span.getSpanId()),
                                             hex(span.getParentSpanId()),
+                                            span.getTraceState(),
                                             span.getEndTimeUnixNano()
                                                     - span.getStartTimeUnixNano())));
         }

@@ -1,10 +1,18 @@
 package io.ridgeline.runtime.access;
 
+import io.ridgeline.spi.event.Query;
+import io.ridgeline.spi.storage.Selection;
+import java.util.List;
+
 /// The names of the streams with the notices of erasures. Each shares the partition key and the
 /// access rights of its subject. Readers get their events only if they ask for them.
 public final class NoticeStreams {
     /// The type of their events.
     public static final String TYPE = "$erasure";
+
+    /// Selects the notices of a log.
+    public static final Selection ALL =
+            new Selection(List.of(), new Query(List.of(new Query.Item(List.of(TYPE), List.of()))));
 
     private static final String PREFIX = "$erased/";
 

@@ -258,9 +258,9 @@ record AppendRouter(NodeContext context, RemoteNodes remoteNodes, AdmissionContr
                 Partition partition,
                 long deadline,
                 PendingAppend pending) {
-            if (!append.traceparent().isEmpty()) {
+            if (!append.trace().isEmpty()) {
                 batch.trace(
-                        pending, TracedWrite.of(partition.id(), transaction, append.traceparent()));
+                        pending, TracedWrite.of(partition.id(), transaction, append.trace()));
             }
             pending.setMismatch(append.mismatch());
             batch.add(

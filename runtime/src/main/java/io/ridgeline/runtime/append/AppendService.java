@@ -17,6 +17,7 @@ import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.remote.RemoteNodes;
 import io.ridgeline.runtime.shard.Partition;
+import io.ridgeline.runtime.trace.TraceHeaders;
 import io.ridgeline.runtime.wire.EncodedMessage;
 import io.ridgeline.runtime.wire.ProtoOutput;
 import java.util.List;
@@ -67,13 +68,15 @@ public final class AppendService {
             byte[] message,
             CallAccess caller,
             long deadlineNanos,
+            TraceHeaders trace,
             CompletableFuture<EncodedMessage> result) {
         List<ParsedAppend> parsed;
         try {
             parsed =
                     List.of(
                             AppendRequestParser.parseRequest(
-                                    message, dependencies.limits(), dependencies.clock().micros()));
+                                    message, dependencies.limits(), dependencies.clock().micros())
+                                    .inTrace(trace));
         } catch (MalformedProtoException e) {
             throw RefusedException.invalid("message", "is not an AppendRequest: " + e.getMessage());
         }
@@ -134,10 +137,13 @@ public final class AppendService {
     ///
     /// @throws RefusedException if it is malformed
     public CompletableFuture<EncodedMessage> appendInOrder(
-            byte[] message, CallAccess caller, long deadlineNanos) {
+            byte[] message, CallAccess caller, long deadlineNanos, TraceHeaders trace) {
         return dependencies
                 .check()
-                .checkIfNeeded(dependencies.parseList(message, "AppendInOrderRequest"))
+                .checkIfNeeded(
+                        dependencies.parseList(message, "AppendInOrderRequest").stream()
+                                .map(append -> append.inTrace(trace))
+                                .toList())
                 .thenCompose(checked ->
                         dependencies.router().submitInOrder(checked, caller, deadlineNanos))
                 .thenApply(this::responseInOrder);

@@ -24,12 +24,14 @@ import java.util.stream.Stream;
 ///
 /// @param logs those of all partitions
 record DerivedEvents(List<LogView> logs) {
-    /// {@return the errors with which groups have parked some streams}
+    /// {@return the errors with which groups have parked some streams} A trimmed error loses the
+    /// name of its stream with its space, but backups still have it, so all those are included.
     static Selector errorsOf(Set<StreamKey> streams) {
         Set<ByteBuffer> names =
                 streams.stream().map(ParkedErrors::nameOf).collect(Collectors.toSet());
         return Selector.inStreams(
-                Set.of(ParkedErrors.STREAM), error -> names.contains(error.metadata()));
+                Set.of(ParkedErrors.STREAM),
+                error -> error.isPurged() || names.contains(error.metadata()));
     }
 
     /// {@return the errors whose events are erased} A handler can report one after the erasure.

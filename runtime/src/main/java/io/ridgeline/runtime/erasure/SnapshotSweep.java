@@ -3,12 +3,10 @@ package io.ridgeline.runtime.erasure;
 import io.ridgeline.engine.request.SnapshotStreams;
 import io.ridgeline.runtime.access.NoticeStreams;
 import io.ridgeline.spi.PartitionId;
-import io.ridgeline.spi.event.Query;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.storage.Direction;
 import io.ridgeline.spi.storage.Entry;
-import io.ridgeline.spi.storage.Selection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,11 +20,6 @@ import java.util.function.Function;
 /// The notices are in the logs, so any node completes the work of an interrupted call. Each node
 /// remembers in memory how far it has come. Thread-safe.
 final class SnapshotSweep {
-    private static final Selection NOTICES =
-            new Selection(
-                    List.of(),
-                    new Query(List.of(new Query.Item(List.of(NoticeStreams.TYPE), List.of()))));
-
     private final Lock lock = new ReentrantLock();
     private final Map<PartitionId, Integer> histories = new HashMap<>();
 
@@ -66,7 +59,7 @@ final class SnapshotSweep {
 
     private List<Entry> nextNotices(LogView log) {
         long next = nextSequences.getOrDefault(log.partition().id(), 0L);
-        return log.confirmed().select(NOTICES, next, Direction.FORWARD, LogView.PAGE_BYTES);
+        return log.confirmed().select(NoticeStreams.ALL, next, Direction.FORWARD, LogView.PAGE_BYTES);
     }
 
     /// @param candidates include some notices, in their order

@@ -6,6 +6,7 @@ import io.ridgeline.api.v1.GetEventRequest;
 import io.ridgeline.api.v1.GetEventResponse;
 import io.ridgeline.engine.Protocol;
 import io.ridgeline.runtime.read.log.ConfirmedLog;
+import io.ridgeline.runtime.read.position.AncestorErasures;
 import io.ridgeline.runtime.read.position.CallReadIndexes;
 import io.ridgeline.runtime.read.position.LocalPartitions;
 import io.ridgeline.runtime.read.position.Positions;
@@ -34,6 +35,7 @@ public final class EventLookupReading implements Reading<GetEventResponse> {
     private final LocalPartitions partitions;
     private final ScanContext context;
     private final CallReadIndexes readIndexes;
+    private final AncestorErasures ancestors;
     private boolean boundsRequested;
 
     public EventLookupReading(GetEventRequest received, ScanContext context) {
@@ -41,6 +43,7 @@ public final class EventLookupReading implements Reading<GetEventResponse> {
         this.partitions = context.partitions();
         this.context = context;
         this.readIndexes = new CallReadIndexes(context.readIndexes(), context.wake());
+        this.ancestors = new AncestorErasures(readIndexes, context.deadlineNanos());
     }
 
     @Override
@@ -50,11 +53,12 @@ public final class EventLookupReading implements Reading<GetEventResponse> {
             boundsRequested = true;
             requestReadIndexes();
         }
-        if (!readIndexes.areKnown()) {
-            return Step.WAIT;
-        }
-
         String key = received.getPartitionKey();
+        do {
+            if (!readIndexes.areKnown()) {
+                return Step.WAIT;
+            }
+        } while (!key.isEmpty() && ancestors.request(partitions.localPartitionsOfKey(key), null));
         StoredEvent found =
                 (key.isEmpty()
                                 ? findInAll(id)

@@ -12,6 +12,7 @@ import io.ridgeline.runtime.context.NodeContext;
 import io.ridgeline.runtime.memory.MemoryShare;
 import io.ridgeline.runtime.read.fetch.Fetcher;
 import io.ridgeline.runtime.read.listing.StreamListing;
+import io.ridgeline.runtime.read.log.Removals;
 import io.ridgeline.runtime.read.merge.MergeBuffers;
 import io.ridgeline.runtime.read.merge.MergeContext;
 import io.ridgeline.runtime.read.merge.MergeStops;
@@ -41,6 +42,7 @@ public final class ReadService {
     private final ReadScope anywhere;
     private final Fetcher fetcher;
     private final ReadIndexes readIndexes;
+    private final Removals removals = new Removals();
     private final UnreadResponses unreadResponses;
 
     private final ShortReadsCall.Threads shortReadThreads;
@@ -74,6 +76,7 @@ public final class ReadService {
                                 node.time(),
                                 buffers,
                                 stops,
+                                removals,
                                 settings.pageBytes()),
                         node.threads().pool("read", settings.threads()));
         // A pool of their own, so that a node that does not answer delays no local read.
@@ -84,6 +87,7 @@ public final class ReadService {
                                 node.time(),
                                 buffers,
                                 stops,
+                                removals,
                                 settings.pageBytes()),
                         node.threads().pool("fetch", Fetcher.THREADS));
         fetchingThreads =
@@ -216,6 +220,11 @@ public final class ReadService {
     /// {@return the source of the positions up to which reads see partitions}
     public ReadIndexes readIndexes() {
         return readIndexes;
+    }
+
+    /// {@return the counter for everything that holds events}
+    public Removals removals() {
+        return removals;
     }
 
     /// {@return the threads that may read from the disk}

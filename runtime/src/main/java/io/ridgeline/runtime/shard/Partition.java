@@ -177,10 +177,9 @@ public sealed class Partition {
     public CompletableFuture<ReadIndexResult> submitReadIndex(
             ReadIndexRequest.Level level, long timeoutNanos) {
         CompletableFuture<ReadIndexResult> answer = new CompletableFuture<>();
-        loop.submit((shard, now) ->
-                shard.onReadIndex(
-                        new ReadIndexRequest(id, level, now + timeoutNanos, answer::complete),
-                        now));
+        loop.requestReadIndex(
+                new ReadIndexRequest(
+                        id, level, System.nanoTime() + timeoutNanos, answer::complete));
         return answer;
     }
 
@@ -248,9 +247,14 @@ public sealed class Partition {
     }
 
     /// {@return the answer that the engine would give to any linearizable read; null if it must be
-    /// asked}
+    /// asked, or if the state that belongs to it is not published yet}
     public ReadIndexResult.@Nullable Ready standingReadIndex() {
-        return standingReadIndex;
+        ReadIndexResult.Ready standing = standingReadIndex;
+        return standing != null && hasPublished(standing) ? standing : null;
+    }
+
+    boolean hasPublished(ReadIndexResult.Ready index) {
+        return published.watermark().index() >= index.watermark().index();
     }
 
     void setStandingReadIndex(ReadIndexResult.@Nullable Ready index) {

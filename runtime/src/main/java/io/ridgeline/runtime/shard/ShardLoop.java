@@ -3,6 +3,7 @@ package io.ridgeline.runtime.shard;
 import io.ridgeline.engine.context.EngineEvent;
 import io.ridgeline.engine.context.Ports;
 import io.ridgeline.engine.lineage.Lineage;
+import io.ridgeline.engine.request.ReadIndexRequest;
 import io.ridgeline.engine.request.ReadIndexResult;
 import io.ridgeline.engine.shard.Shard;
 import io.ridgeline.engine.state.ClosedTime;
@@ -273,11 +274,33 @@ public final class ShardLoop implements Ports {
         afterTurn.add(task);
     }
 
-    /// Runs a task that delivers results of appends, once the shard has published its watermarks. A
-    /// result does not depend on the next sync, so it does not wait for it. Called on the shard's
-    /// thread.
+    /// Runs a task that delivers results, once the shard has published its watermarks. A result
+    /// does not depend on the next sync, so it does not wait for it. Called on the shard's thread.
     public void deliver(Runnable task) {
         answers.add(task);
+    }
+
+    /// Passes a request to the shard. The engine answers in the middle of a turn, but reads also use
+    /// the published state, as for trims and skips. So a read index waits until that includes it.
+    public void requestReadIndex(ReadIndexRequest request) {
+        ReadIndexRequest published =
+                new ReadIndexRequest(
+                        request.partition(),
+                        request.level(),
+                        request.deadlineNanos(),
+                        result -> answerOncePublished(request, result));
+        submit((running, now) -> running.onReadIndex(published, now));
+    }
+
+    private void answerOncePublished(ReadIndexRequest request, ReadIndexResult result) {
+        Partition partition = partitions.byId().get(request.partition());
+        if (result instanceof ReadIndexResult.Ready ready
+                && partition != null
+                && !partition.hasPublished(ready)) {
+            deliver(() -> request.answer(result));
+        } else {
+            request.answer(result);
+        }
     }
 
     /// Reports the latency of answered appends to the listener. Called on the shard's thread.

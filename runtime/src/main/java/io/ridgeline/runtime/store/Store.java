@@ -38,6 +38,7 @@ import io.ridgeline.runtime.read.scan.ScanContext;
 import io.ridgeline.runtime.read.scan.ScanRequest;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.retention.ShownVersions;
+import io.ridgeline.runtime.trace.TraceHeaders;
 import io.ridgeline.runtime.wire.EncodedMessage;
 import io.ridgeline.runtime.wire.StoredEvent;
 import io.ridgeline.spi.event.StreamKey;
@@ -63,6 +64,7 @@ public final class Store {
     private final @Nullable Caller translated;
     private final boolean isLocalOnly;
     private final long deadlineNanos;
+    private final TraceHeaders trace;
 
     /// Completes once the latest append has reached its shard, or was refused. Guarded by itself,
     /// and shared with the results of [#within].
@@ -82,6 +84,7 @@ public final class Store {
                 translated,
                 isLocalOnly,
                 deadlineNanos,
+                TraceHeaders.NONE,
                 new AtomicReference<>(CompletableFuture.completedFuture(true)));
     }
 
@@ -91,7 +94,9 @@ public final class Store {
             @Nullable Caller translated,
             boolean isLocalOnly,
             long deadlineNanos,
+            TraceHeaders trace,
             AtomicReference<CompletableFuture<?>> submitted) {
+        this.trace = trace;
         this.submitted = submitted;
         this.node = node;
         this.access = access;
@@ -115,7 +120,17 @@ public final class Store {
                 translated,
                 isLocalOnly,
                 now + Math.min(timeoutNanos, deadlineNanos - now),
+                trace,
                 submitted);
+    }
+
+    /// {@return a store of the same caller whose appends with one partition key belong to a trace,
+    /// unless they name another}
+    public Store inTrace(TraceHeaders headers) {
+        return headers.isEmpty()
+                ? this
+                : new Store(
+                        node, access, translated, isLocalOnly, deadlineNanos, headers, submitted);
     }
 
     /// Appends a transaction. Appends with one partition key keep the order of these calls,
@@ -141,7 +156,7 @@ public final class Store {
 
     private CompletableFuture<?> submit(byte[] request, CompletableFuture<EncodedMessage> result) {
         CallAccess caller = permitted(EventStoreGrpc.getAppendMethod());
-        return node.appends().submit(request, caller, deadlineNanos, result);
+        return node.appends().submit(request, caller, deadlineNanos, trace, result);
     }
 
     /// Appends a transaction with several partition keys.
@@ -161,7 +176,7 @@ public final class Store {
     public CompletableFuture<EncodedMessage> appendInOrder(byte[] request) {
         return run(
                 EventStoreGrpc.getAppendInOrderMethod(),
-                caller -> node.appends().appendInOrder(request, caller, deadlineNanos));
+                caller -> node.appends().appendInOrder(request, caller, deadlineNanos, trace));
     }
 
     /// Appends the metadata of a stream, and puts its limits into force.

@@ -13,25 +13,29 @@ import java.util.UUID;
 /// its own, so that neither the engine nor the log has to carry it (decision 26).
 ///
 /// Layout: u8 [PeerMessageType#TRACE], u32 partition, string partition key, event id, string
-/// traceparent.
+/// traceparent, string tracestate. Release 0.4 neither sends nor reads the last one.
 ///
 /// @param eventId the id of the first event, by which a node recognises the write in its log
-/// @param traceparent the parent span, as in W3C Trace Context
+/// @param trace names the parent span
 public record TracedWrite(
-        PartitionId partition, String partitionKey, UUID eventId, String traceparent) {
+        PartitionId partition, String partitionKey, UUID eventId, TraceHeaders trace) {
 
     /// {@return the context of a client's transaction}
     public static TracedWrite of(
-            PartitionId partition, Transaction transaction, String traceparent) {
+            PartitionId partition, Transaction transaction, TraceHeaders trace) {
         Events events = transaction.events();
         events.next();
-        return new TracedWrite(partition, transaction.partitionKey(), events.id(), traceparent);
+        return new TracedWrite(partition, transaction.partitionKey(), events.id(), trace);
     }
 
     /// {@return the context in a message}
     public static TracedWrite decode(ByteBuffer message) {
         ByteReader in = PeerMessageType.body(message);
-        return new TracedWrite(new PartitionId(in.u32()), in.string(), in.uuid(), in.string());
+        return new TracedWrite(
+                new PartitionId(in.u32()),
+                in.string(),
+                in.uuid(),
+                new TraceHeaders(in.string(), in.remaining() > 0 ? in.string() : ""));
     }
 
     /// {@return the message for the next node}
@@ -42,7 +46,9 @@ public record TracedWrite(
         out.u32(partition.value());
         out.string(partitionKey);
         out.uuid(eventId);
-        out.string(parent.traceparent());
+        TraceHeaders next = parent.headers();
+        out.string(next.parent());
+        out.string(next.state());
         return out.finish();
     }
 }

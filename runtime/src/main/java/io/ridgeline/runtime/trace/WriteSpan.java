@@ -8,7 +8,9 @@ import io.opentelemetry.api.trace.propagation.W3CTraceContextPropagator;
 import io.opentelemetry.context.Context;
 import io.opentelemetry.context.propagation.TextMapGetter;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// The work of one node for a traced write, with a child span for each phase. It is exported only
@@ -16,17 +18,23 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param origin the time at which [System#nanoTime] was 0
 public record WriteSpan(Tracer tracer, Span span, Instant origin) {
-    private static final String HEADER = "traceparent";
-    private static final TextMapGetter<String> GETTER =
+    private static final TextMapGetter<TraceHeaders> GETTER =
             new TextMapGetter<>() {
                 @Override
-                public Iterable<String> keys(String carrier) {
-                    return List.of(HEADER);
+                public Iterable<String> keys(TraceHeaders carrier) {
+                    return List.of(TraceHeaders.PARENT, TraceHeaders.STATE);
                 }
 
                 @Override
-                public @Nullable String get(@Nullable String carrier, String key) {
-                    return key.equals(HEADER) ? carrier : null;
+                public @Nullable String get(@Nullable TraceHeaders carrier, String key) {
+                    if (carrier == null) {
+                        return null;
+                    }
+                    return switch (key) {
+                        case TraceHeaders.PARENT -> carrier.parent();
+                        case TraceHeaders.STATE -> carrier.state();
+                        default -> null;
+                    };
                 }
             };
 
@@ -37,7 +45,7 @@ public record WriteSpan(Tracer tracer, Span span, Instant origin) {
             Tracer tracer, String name, TracedWrite write, long startedAt) {
         Context parent =
                 W3CTraceContextPropagator.getInstance()
-                        .extract(Context.root(), write.traceparent(), GETTER);
+                        .extract(Context.root(), write.trace(), GETTER);
         if (!Span.fromContext(parent).getSpanContext().isSampled()) {
             return null;
         }
@@ -54,14 +62,11 @@ public record WriteSpan(Tracer tracer, Span span, Instant origin) {
     }
 
     /// {@return the context for the spans of other nodes}
-    public String traceparent() {
-        StringBuilder header = new StringBuilder();
+    public TraceHeaders headers() {
+        Map<String, String> headers = new HashMap<>();
         W3CTraceContextPropagator.getInstance()
-                .inject(
-                        Context.root().with(span),
-                        header,
-                        (_, key, value) -> header.append(key.equals(HEADER) ? value : ""));
-        return header.toString();
+                .inject(Context.root().with(span), headers, (_, key, value) -> headers.put(key, value));
+        return TraceHeaders.of(headers.get(TraceHeaders.PARENT), headers.get(TraceHeaders.STATE));
     }
 
     /// Marks the write as failed.

@@ -6,6 +6,8 @@ import io.opentelemetry.api.trace.Tracer;
 import io.opentelemetry.api.trace.TracerProvider;
 import io.ridgeline.engine.Protocol;
 import io.ridgeline.engine.context.EngineEvent;
+import io.ridgeline.engine.lineage.PartitionEnd;
+import io.ridgeline.engine.lineage.SlotSet;
 import io.ridgeline.engine.settings.AdaptationPolicy;
 import io.ridgeline.engine.settings.Limits;
 import io.ridgeline.engine.settings.ShardSettings;
@@ -48,6 +50,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /// A shard loop without partitions, connections or listeners, for tests. Its node is `a`.
 public final class QuietLoop {
@@ -63,7 +66,7 @@ public final class QuietLoop {
         return of(elsewhere, new NoLog());
     }
 
-    static ShardLoop of(SortedMap<PartitionId, List<NodeId>> elsewhere, LogBucket log) {
+    static ShardLoop of(SortedMap<PartitionId, List<NodeId>> replicas, LogBucket log) {
         NodeTime time = NodeTime.of(new NodeId("a"), WallClock.SYSTEM, new NodeThreads());
         return new ShardLoop(
                 0,
@@ -74,7 +77,7 @@ public final class QuietLoop {
                 time,
                 ports ->
                         new Shard(
-                                settings(elsewhere),
+                                settings(replicas),
                                 log,
                                 ports,
                                 new SplittableRandom(1),
@@ -97,6 +100,20 @@ public final class QuietLoop {
         return new Partition(id, of(new TreeMap<>()), List.of(new NodeId("a")), reader);
     }
 
+    /// {@return a child that has begun with all slots of its parent, which has then ended}
+    public static Partition childOf(Partition parent, PartitionId id, LogReader reader) {
+        PartitionView state = parent.published();
+        parent.publish(
+                view(
+                        state.history(),
+                        state.watermark().index(),
+                        new PartitionEnd(state.watermark(), state.lastSequence(), List.of(id))));
+        Partition child = Partition.childOf(List.of(parent), id, SlotSet.of(_ -> true));
+        child.onOpened(reader);
+        child.onBegun();
+        return child;
+    }
+
     /// Publishes the state of a partition, like its shard.
     public static void publish(Partition partition, PartitionView state) {
         partition.publish(state);
@@ -104,21 +121,24 @@ public final class QuietLoop {
 
     /// Publishes a readable state, in which each entry has one event.
     public static void publish(Partition partition, int history, long lastIndex) {
-        partition.publish(
-                new PartitionView(
-                        null,
-                        1,
-                        history,
-                        new LogPosition(lastIndex, 1),
-                        lastIndex - 1,
-                        Role.FOLLOWING,
-                        true,
-                        SkippedEvents.NONE,
-                        List.of(),
-                        QuorumInUse.UNKNOWN,
-                        null,
-                        null,
-                        0));
+        partition.publish(view(history, lastIndex, null));
+    }
+
+    private static PartitionView view(int history, long lastIndex, @Nullable PartitionEnd end) {
+        return new PartitionView(
+                null,
+                1,
+                history,
+                new LogPosition(lastIndex, 1),
+                lastIndex - 1,
+                Role.FOLLOWING,
+                true,
+                SkippedEvents.NONE,
+                List.of(),
+                QuorumInUse.UNKNOWN,
+                null,
+                end,
+                0);
     }
 
     /// Announces that the log of a partition is about to be deleted, like its shard.

@@ -5,6 +5,7 @@ import io.ridgeline.engine.group.GroupSettings;
 import io.ridgeline.engine.group.Report;
 import io.ridgeline.spi.event.StreamKey;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -480,5 +481,24 @@ public final class GroupScripts extends ScriptedGroup {
                 application.attempts == attempt && stored().parked().all().isEmpty(),
                 "the error of an erased event is not stored",
                 stored().parked().all());
+    }
+
+    /// An event is removed while it waits behind the batch of a slow member.
+    public void removeQueuedEvent() {
+        Application application = shared(10);
+        application.nanos = _ -> 2 * SECOND;
+        List<Delivered> delivered = new ArrayList<>();
+        application.onDelivered = (event, _) -> delivered.add(event);
+        join(application, 1);
+        cluster.produce(first);
+        await("the first event is delivered", 5, () -> !delivered.isEmpty());
+        cluster.produce(first);
+        run(1);
+        long ordinal = cluster.ordinals(first).getLast();
+        application.erased.add(ordinal);
+        groups.checker()
+                .onAcknowledged(new Delivered(delivered.getFirst().run(), first, 1, ordinal));
+        run(5);
+        require(delivered.size() == 1, "no removed event is delivered", delivered);
     }
 }

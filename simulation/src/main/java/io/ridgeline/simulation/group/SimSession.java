@@ -242,12 +242,17 @@ final class SimSession implements Dispatcher.Host {
     }
 
     @Override
-    public long erasures() {
+    public long removals() {
         return member.application().erased.size();
     }
 
     @Override
-    public boolean isErased(StreamKey stream, long version, long ordinal) {
+    public long lastRemovalIn(StreamKey stream) {
+        return removals();
+    }
+
+    @Override
+    public boolean isRemoved(StreamKey stream, long version, long ordinal) {
         return member.application().erased.contains(ordinal);
     }
 

@@ -93,6 +93,10 @@ final class GroupScenarios {
                         scripts -> scripts.eraseFailingEvent(1),
                         "GROUP_DROPS_ERASED"),
                 scenario(
+                        "G14: a removal behind the event in flight",
+                        GroupScripts::removeQueuedEvent,
+                        "GROUP_WATCHES_REMOVALS"),
+                scenario(
                         "G14: an erasure during the last attempt",
                         scripts -> scripts.eraseFailingEvent(3),
                         "GROUP_KEEPS_NO_ERASED_ERROR"),

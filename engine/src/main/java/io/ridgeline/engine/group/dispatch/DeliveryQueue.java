@@ -36,11 +36,11 @@ final class DeliveryQueue {
         /// {@return the highest ordinal that is a replay in the stream of an event}
         long replayUntil(PendingEvent event);
 
-        /// {@return whether an event was erased since it was read} The owner has then passed it.
-        boolean passesIfErased(PendingEvent event);
+        /// {@return whether an event was removed since it was read} The owner has then passed it.
+        boolean passesIfRemoved(PendingEvent event);
 
-        /// {@return the host's count of erasures before the present read}
-        long erasuresBeforeRead();
+        /// {@return the host's count of removals before the present read}
+        long removalsBeforeRead();
     }
 
     private final Owner owner;
@@ -88,7 +88,7 @@ final class DeliveryQueue {
     }
 
     void add(PendingEvent event) {
-        event.erasures = owner.erasuresBeforeRead();
+        event.removals = owner.removalsBeforeRead();
         waiting.add(event);
         count(event, 1);
         isBlocked = false;
@@ -165,7 +165,7 @@ final class DeliveryQueue {
         try {
             take(eventsMax, taken, passed);
         } catch (RuntimeException e) {
-            // The check for an erasure has failed, and no checkpoint may pass these events (G2).
+            // The check for a removal has failed, and no checkpoint may pass these events (G2).
             putBack(taken);
             throw e;
         } finally {
@@ -189,7 +189,7 @@ final class DeliveryQueue {
                 continue;
             }
             taken.add(event);
-            if (owner.passesIfErased(event)) {
+            if (owner.passesIfRemoved(event)) {
                 taken.removeLast();
             } else {
                 size += event.payload.length;

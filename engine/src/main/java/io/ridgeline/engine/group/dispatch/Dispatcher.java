@@ -55,11 +55,16 @@ public final class Dispatcher {
         /// {@return the wall clock, in microseconds since 1970}
         long micros();
 
-        /// {@return a number that changes whenever an event may have been erased} It is cheap.
-        long erasures();
+        /// {@return a number that rises whenever an event may have been trimmed, skipped or erased}
+        /// It is cheap.
+        long removals();
 
-        /// {@return whether an event that a feed has passed on has lost its content}
-        boolean isErased(StreamKey stream, long version, long ordinal);
+        /// {@return the value of [#removals] after the last one that may concern a stream} It is
+        /// cheap.
+        long lastRemovalIn(StreamKey stream);
+
+        /// {@return whether an event that a feed has passed on is trimmed, skipped or erased}
+        boolean isRemoved(StreamKey stream, long version, long ordinal);
     }
 
     /// Opens feeds with the current origin.

@@ -47,7 +47,7 @@ final class MemberRanges implements DeliveryQueue.Owner {
     private long generation;
     private long replayUntil = -1;
     private ReplayMarks replays = ReplayMarks.NONE;
-    private long erasuresBeforeRead;
+    private long removalsBeforeRead;
     private long lastBatch;
     private long handled;
     private long failures;
@@ -222,7 +222,7 @@ final class MemberRanges implements DeliveryQueue.Owner {
     ///
     /// @return whether events may be left that can be read without waiting
     boolean read() {
-        erasuresBeforeRead = host.erasures();
+        removalsBeforeRead = host.removals();
         queueBytesMax =
                 Math.clamp(queue.bytes() + host.freeBytes(), QUEUE_BYTES_MIN, QUEUE_BYTES_MAX);
         if (storesPosition && share().needsPosition()) {
@@ -275,22 +275,23 @@ final class MemberRanges implements DeliveryQueue.Owner {
     }
 
     @Override
-    public long erasuresBeforeRead() {
-        return erasuresBeforeRead;
+    public long removalsBeforeRead() {
+        return removalsBeforeRead;
     }
 
-    /// No erased content leaves the queue (G14).
+    /// No event leaves the queue after its removal (G14).
     @Override
-    public boolean passesIfErased(PendingEvent event) {
-        long erasures = host.erasures();
-        boolean mayBeErased =
-                event.erasures != erasures || event.range.attempts.failuresOf(event.ordinal) > 0;
-        if (mayBeErased && host.isErased(event.stream, event.version, event.ordinal)) {
+    public boolean passesIfRemoved(PendingEvent event) {
+        long removals = host.removals();
+        boolean mayBeRemoved =
+                event.removals < host.lastRemovalIn(event.stream)
+                        || event.range.attempts.failuresOf(event.ordinal) > 0;
+        if (mayBeRemoved && host.isRemoved(event.stream, event.version, event.ordinal)) {
             pass(event);
             changes++;
             return true;
         }
-        event.erasures = erasures;
+        event.removals = removals;
         return false;
     }
 
@@ -336,7 +337,7 @@ final class MemberRanges implements DeliveryQueue.Owner {
         int count = event.range.attempts.onFailed(event.stream, event.ordinal);
         // The error of an erased event may quote it, and must not be stored (G14).
         if ((count < settings.attempts() && !parks)
-                || host.isErased(event.stream, event.version, event.ordinal)) {
+                || host.isRemoved(event.stream, event.version, event.ordinal)) {
             queue.delay(event, nowNanos, settings.backoffNanos(count));
             return;
         }

@@ -16,8 +16,8 @@ final class PendingEvent {
     /// Whether its range has passed it while its stream was parked.
     final boolean isCatchUp;
 
-    /// The host's count of erasures when the payload was last known to be intact.
-    long erasures;
+    /// The host's count of removals when the payload was last known to be intact.
+    long removals;
 
     PendingEvent(
             OwnedRange range,

@@ -21,7 +21,7 @@ class DeliveryQueueTest implements DeliveryQueue.Owner {
     }
 
     @Override
-    public boolean passesIfErased(PendingEvent event) {
+    public boolean passesIfRemoved(PendingEvent event) {
         if (event.ordinal == UNREADABLE) {
             throw new IllegalStateException("the replica cannot be reached");
         }
@@ -29,7 +29,7 @@ class DeliveryQueueTest implements DeliveryQueue.Owner {
     }
 
     @Override
-    public long erasuresBeforeRead() {
+    public long removalsBeforeRead() {
         return 0;
     }
 

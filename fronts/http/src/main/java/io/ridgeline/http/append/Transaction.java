@@ -21,6 +21,7 @@ import io.ridgeline.http.exchange.Problem;
 import io.ridgeline.http.selection.Places;
 import io.ridgeline.http.selection.StreamAddress;
 import io.ridgeline.runtime.refusal.Refusal;
+import io.ridgeline.runtime.trace.TraceHeaders;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -189,17 +190,16 @@ final class Transaction {
             return exchange.ask(store -> store.appendAcross(across))
                     .map(AppendAcrossResponse::getPartsList);
         }
-        AppendRequest request = traced(requests.getFirst());
+        AppendRequest request = requests.getFirst();
         if (enforces) {
             var metadata = SetStreamMetadataRequest.newBuilder().setAppend(request).build();
             return exchange.ask(store -> store.setMetadata(metadata)).map(List::of);
         }
-        return exchange.ask(store -> store.append(request)).map(List::of);
-    }
-
-    private AppendRequest traced(AppendRequest request) {
-        String trace = exchange.request().getHeader("traceparent");
-        return trace == null ? request : request.toBuilder().setTraceparent(trace).build();
+        TraceHeaders trace =
+                TraceHeaders.of(
+                        exchange.request().getHeader(TraceHeaders.PARENT),
+                        exchange.listHeader(TraceHeaders.STATE).orElse(null));
+        return exchange.ask(store -> store.inTrace(trace).append(request)).map(List::of);
     }
 
     private Problem explain(Problem problem, List<String> keys) {

@@ -24,7 +24,8 @@ final class Member implements MemberClient {
     private static final long HEARTBEAT_MILLIS = 1_000;
     private static final int DEFAULT_BATCH_EVENTS = 100;
 
-    /// An older batch is asked for again, since an erasure does not reach it here.
+    /// An older batch is asked for again, since a removal may have been counted just before the
+    /// batch arrived.
     private static final long READY_NANOS_MAX = 100_000_000;
 
     private final String group;
@@ -40,6 +41,7 @@ final class Member implements MemberClient {
     private boolean isLeaving;
     private int batchEventsMax;
     private long readyAtNanos;
+    private long removalsAtReady;
 
     /// A batch that the client has not fetched yet.
     private ConsumeResponse.@Nullable Batch ready;
@@ -130,7 +132,9 @@ final class Member implements MemberClient {
     private void fetch(Promise<Optional<ConsumeResponse.Batch>> result, long waitMillis) {
         onRequest();
         long millis = Math.max(1, waitMillis);
-        if (ready != null && System.nanoTime() - readyAtNanos > READY_NANOS_MAX) {
+        if (ready != null
+                && (call.removals() != removalsAtReady
+                        || System.nanoTime() - readyAtNanos > READY_NANOS_MAX)) {
             fetched = Fetched.of(ready);
             dropReady();
             // Even a client that does not want to wait must get these events.
@@ -241,7 +245,8 @@ final class Member implements MemberClient {
     @Override
     public void onResponse(EncodedMessage response) {
         ConsumeResponse message = response.as(ConsumeResponse.parser());
-        context.runOnContext(_ -> take(message));
+        long removals = call.removals();
+        context.runOnContext(_ -> take(message, removals));
     }
 
     @Override
@@ -250,7 +255,7 @@ final class Member implements MemberClient {
                 _ -> close(failure == null ? Members.lost(group) : new Problem(failure)));
     }
 
-    private void take(ConsumeResponse message) {
+    private void take(ConsumeResponse message, long removals) {
         if (ended.future().isComplete()) {
             return;
         } else if (message.hasJoined()) {
@@ -260,6 +265,7 @@ final class Member implements MemberClient {
             // The group sends one batch at a time.
             ready = message.getBatch();
             readyAtNanos = System.nanoTime();
+            removalsAtReady = removals;
             memory.take(ready.getSerializedSize());
             deliver();
         }

@@ -166,12 +166,17 @@ public record CliFront(String servers, Path folder) implements Front {
 
     @Override
     public void erase(Erasure erasure) {
-        run(
-                "erase",
-                "--" + erasure.kind().name().toLowerCase(Locale.ROOT),
-                when(erasure.kind() == Erasure.Kind.TAG, Event.TAG + "=") + erasure.value(),
-                key(erasure.key()),
-                "--yes");
+        Outcome outcome =
+                attempt(
+                        "erase",
+                        "--" + erasure.kind().name().toLowerCase(Locale.ROOT),
+                        when(erasure.kind() == Erasure.Kind.TAG, Event.TAG + "=") + erasure.value(),
+                        key(erasure.key()),
+                        "--yes");
+        // Only the command refuses a name without events. The checks find any that it has missed.
+        if (!(outcome.out() + outcome.err()).contains("so nothing is erased")) {
+            successful(outcome);
+        }
     }
 
     @Override

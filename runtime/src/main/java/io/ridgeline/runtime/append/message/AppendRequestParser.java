@@ -20,6 +20,7 @@ import io.ridgeline.engine.request.TransactionStep;
 import io.ridgeline.engine.transaction.MultiKeyTransaction;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.refusal.Require;
+import io.ridgeline.runtime.trace.TraceHeaders;
 import io.ridgeline.runtime.wire.NameParser;
 import io.ridgeline.spi.event.NewEvent;
 import io.ridgeline.spi.event.Transaction;
@@ -250,7 +251,7 @@ public final class AppendRequestParser {
                 conditions == null ? null : conditions.cluster(),
                 timeoutMillis(timeoutMillis),
                 Math.max(bytes, transaction.lengthBytes()),
-                traceparent,
+                TraceHeaders.of(traceparent, null),
                 afterOrdinal,
                 null,
                 null);

@@ -2,6 +2,7 @@ package io.ridgeline.runtime.append.message;
 
 import io.ridgeline.engine.request.AppendCondition;
 import io.ridgeline.runtime.refusal.Refusal;
+import io.ridgeline.runtime.trace.TraceHeaders;
 import io.ridgeline.spi.event.Transaction;
 import java.util.List;
 import java.util.UUID;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 ///   is named
 /// @param timeoutMillis the timeout of the client, or else the configured one
 /// @param bytes the memory that the append uses while it is queued
-/// @param traceparent the trace context; empty if there is none
+/// @param trace its trace context
 /// @param afterOrdinal the ordinal that the commit time must exceed; 0 for none
 /// @param refusal the reason why the request is invalid; null if it is valid
 /// @param mismatch the error that replaces a version conflict, if an event does not match its
@@ -26,13 +27,13 @@ public record ParsedAppend(
         @Nullable UUID positionCluster,
         long timeoutMillis,
         int bytes,
-        String traceparent,
+        TraceHeaders trace,
         long afterOrdinal,
         @Nullable Refusal refusal,
         @Nullable Refusal mismatch) {
 
     static ParsedAppend refused(Refusal refusal, int bytes) {
-        return new ParsedAppend(null, List.of(), null, 0, bytes, "", 0, refusal, null);
+        return new ParsedAppend(null, List.of(), null, 0, bytes, TraceHeaders.NONE, 0, refusal, null);
     }
 
     /// {@return this append as a refused one; unchanged if it is refused already}
@@ -48,9 +49,25 @@ public record ParsedAppend(
                 positionCluster,
                 timeoutMillis,
                 bytes,
-                traceparent,
+                trace,
                 afterOrdinal,
                 null,
                 reason);
+    }
+
+    /// {@return this append in the trace of its call, unless it names one itself}
+    public ParsedAppend inTrace(TraceHeaders ofCall) {
+        return ofCall.isEmpty() || !trace.isEmpty()
+                ? this
+                : new ParsedAppend(
+                        transaction,
+                        conditions,
+                        positionCluster,
+                        timeoutMillis,
+                        bytes,
+                        ofCall,
+                        afterOrdinal,
+                        refusal,
+                        mismatch);
     }
 }

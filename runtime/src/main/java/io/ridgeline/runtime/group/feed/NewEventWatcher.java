@@ -8,12 +8,14 @@ import io.ridgeline.runtime.access.NoticeStreams;
 import io.ridgeline.runtime.context.NodeContext;
 import io.ridgeline.runtime.read.ReadService;
 import io.ridgeline.runtime.read.log.ConfirmedLog;
+import io.ridgeline.runtime.read.log.Removals;
 import io.ridgeline.runtime.read.position.LocalPartitions;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.thread.TimerThread;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.Erasure;
 import io.ridgeline.spi.event.Events;
+import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.event.Trim;
 import io.ridgeline.spi.storage.Direction;
@@ -29,12 +31,11 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /// Looks at each new event once, and wakes only the groups that it belongs to. So groups without
-/// events cost an append nothing. Thread-safe.
+/// events cost an append nothing. It also counts the [Removals] among them. Thread-safe.
 public final class NewEventWatcher {
     /// The pause after a scan that has woken somebody, and after one that has not.
     private static final Duration BUSY_PAUSE = Duration.ofMillis(1);
@@ -55,8 +56,7 @@ public final class NewEventWatcher {
     private final Set<PartitionId> changed = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean isScheduled = new AtomicBoolean();
     private final AtomicBoolean isIndexOutdated = new AtomicBoolean();
-    private final AtomicLong erasures = new AtomicLong();
-    private final AtomicLong trimsAndSkips = new AtomicLong();
+    private final Removals removals;
     private volatile long clientEventAtNanos = System.nanoTime() - TimeUnit.DAYS.toNanos(1);
 
     // Used only by the timer's thread.
@@ -95,6 +95,7 @@ public final class NewEventWatcher {
 
     public NewEventWatcher(NodeContext context, ReadService reads) {
         this.reads = reads;
+        removals = reads.removals();
         timer = context.threads().timer("group-events");
         timer.repeat(FULL_SCAN_PAUSE, FULL_SCAN_PAUSE, this::scanAll);
     }
@@ -123,23 +124,22 @@ public final class NewEventWatcher {
         return clientEventAtNanos - nanos > 0;
     }
 
-    /// {@return a number that rises with each erasure, and whenever one may have gone unseen}
-    public long erasures() {
-        return erasures.get();
+    /// {@return the counter that it keeps up to date}
+    public Removals removals() {
+        return removals;
     }
 
-    /// {@return a number that rises whenever events may have been trimmed, skipped or erased}
-    public long removals() {
-        return erasures.get() + trimsAndSkips.get();
+    private boolean isNeeded() {
+        return !watches.isEmpty() || removals.areWanted();
     }
 
     private void onUnseenEvents() {
-        erasures.incrementAndGet();
+        removals.addInAnyStream();
         due.addAll(watches);
     }
 
     private void onPublished(Partition partition) {
-        if (!watches.isEmpty()
+        if (isNeeded()
                 && changed.add(partition.id())
                 && isScheduled.compareAndSet(false, true)) {
             timer.schedule(Duration.ZERO, this::scanChanged);
@@ -168,7 +168,7 @@ public final class NewEventWatcher {
     }
 
     private void scanAll() {
-        if (watches.isEmpty()) {
+        if (!isNeeded()) {
             scanned.clear();
         } else {
             scan(() -> reads.scope().partitions().partitions(List.of()));
@@ -210,10 +210,10 @@ public final class NewEventWatcher {
                 && !Objects.equals(
                         afterEnds.put(partition.id(), state.lastSequence()),
                         state.lastSequence())) {
-            erasures.incrementAndGet();
+            removals.addInAnyStream();
         }
         if (!state.skipped().equals(skipped.put(partition.id(), state.skipped()))) {
-            trimsAndSkips.incrementAndGet();
+            removals.addInAnyStream();
         }
         if (end.equals(before)) {
             return;
@@ -237,11 +237,12 @@ public final class NewEventWatcher {
 
     private void match(Transaction transaction) {
         if (Erasure.isIn(transaction)) {
-            erasures.incrementAndGet();
+            removals.addInAnyStream();
             return;
         } else if (transaction.isTrim()) {
-            if (!SnapshotStreams.contains(Trim.of(transaction).stream().stream())) {
-                trimsAndSkips.incrementAndGet();
+            StreamKey trimmed = Trim.of(transaction).stream();
+            if (!SnapshotStreams.contains(trimmed.stream())) {
+                removals.add(trimmed);
             }
             return;
         } else if (transaction.types().getFirst().equals(NoticeStreams.TYPE)) {

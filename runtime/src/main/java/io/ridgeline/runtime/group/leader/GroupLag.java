@@ -65,7 +65,8 @@ final class GroupLag {
 
     boolean isSearchDue(long nowNanos) {
         boolean mayHaveShrunk =
-                searchedRemovals != watcher.removals() && (lagEvents() > 0 || parkedEvents() > 0);
+                searchedRemovals != watcher.removals().count()
+                        && (lagEvents() > 0 || parkedEvents() > 0);
         return (isOutdated || mayHaveShrunk) && nowNanos - searchedAtNanos >= SEARCH_PAUSE_NANOS;
     }
 
@@ -76,7 +77,7 @@ final class GroupLag {
 
     void onSearchBegun(long nowNanos) {
         isOutdated = false;
-        searchedRemovals = watcher.removals();
+        searchedRemovals = watcher.removals().count();
         searchedAtNanos = nowNanos;
         searchedParked = singleParkedEvents();
     }

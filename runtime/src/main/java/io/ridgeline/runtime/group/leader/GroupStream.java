@@ -67,6 +67,11 @@ final class GroupStream {
                 >= Protocol.SAFE_DELETION;
     }
 
+    /// {@return the time for which events are kept that are not needed any more}
+    Duration history() {
+        return history;
+    }
+
     Partition partition() {
         return register.partition();
     }

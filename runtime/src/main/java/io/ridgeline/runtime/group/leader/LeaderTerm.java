@@ -43,6 +43,7 @@ final class LeaderTerm implements GroupLeader.Host {
     private final GroupAwaits awaits = new GroupAwaits();
     private final GroupLeader leader;
     private final ParkedErrors errors;
+    private final ParkedErrorTrimmer errorTrimmer;
     private final DefinitionMemory definitions;
     private final MemoryShare parked;
     private final List<Unanswered> unanswered = new ArrayList<>();
@@ -67,6 +68,7 @@ final class LeaderTerm implements GroupLeader.Host {
         this.stream = stream;
         this.directives = directives;
         errors = new ParkedErrors(context);
+        errorTrimmer = new ParkedErrorTrimmer(context, node.reads(), stream.history());
         parked = node.memory().share(MemoryUse.PARKED);
         lags =
                 new LagMonitor(
@@ -150,6 +152,7 @@ final class LeaderTerm implements GroupLeader.Host {
         });
         changed.clear();
         lags.search();
+        errorTrimmer.trimIfDue(leader.groups().values());
     }
 
     private boolean exists(Group group) {

@@ -93,7 +93,7 @@ public final class ParkedErrors {
         writes.clear();
     }
 
-    private static UUID idOf(long ordinal, long parkedMicros) {
+    static UUID idOf(long ordinal, long parkedMicros) {
         return new UUID(parkedMicros, ordinal);
     }
 

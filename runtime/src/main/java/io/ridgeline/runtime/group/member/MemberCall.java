@@ -91,6 +91,12 @@ public final class MemberCall {
         return done;
     }
 
+    /// {@return the node's count of removals} A front that holds a batch returns it once this has
+    /// risen.
+    public long removals() {
+        return node.reads().removals().count();
+    }
+
     void start() {
         wake();
     }

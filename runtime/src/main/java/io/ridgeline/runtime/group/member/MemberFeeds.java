@@ -124,7 +124,6 @@ final class MemberFeeds {
         long readAtNanos = System.nanoTime();
         long goal = -1;
         boolean isDrained;
-        private long erasures;
         private boolean isFailing;
         private long failingSinceNanos;
 
@@ -144,11 +143,6 @@ final class MemberFeeds {
             }
             readAtNanos = System.nanoTime();
             isDrained = false;
-            if (erasures != node.watcher().erasures()) {
-                erasures = node.watcher().erasures();
-                // The merge keeps pages that it has read ahead.
-                events.close();
-            }
             try {
                 LogMerge.Pause pause = events.read(sink, Math.max(goal, wanted));
                 isFailing = false;

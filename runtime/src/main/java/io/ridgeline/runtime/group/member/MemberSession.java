@@ -264,12 +264,17 @@ final class MemberSession implements Dispatcher.Host {
     }
 
     @Override
-    public long erasures() {
-        return node.watcher().erasures();
+    public long removals() {
+        return node.reads().removals().count();
     }
 
     @Override
-    public boolean isErased(StreamKey stream, long version, long ordinal) {
+    public long lastRemovalIn(StreamKey stream) {
+        return node.reads().removals().lastIn(stream);
+    }
+
+    @Override
+    public boolean isRemoved(StreamKey stream, long version, long ordinal) {
         return feeds.isGone(stream, version, ordinal);
     }
 }

@@ -28,6 +28,7 @@ import io.ridgeline.runtime.read.scan.ScanRequest;
 import io.ridgeline.runtime.refusal.Require;
 import io.ridgeline.runtime.store.Store;
 import io.ridgeline.runtime.store.Stores;
+import io.ridgeline.runtime.trace.TraceHeaders;
 import io.ridgeline.runtime.wire.EncodedMessage;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -40,6 +41,11 @@ import java.util.function.Function;
 public final class EventStoreService implements BindableService {
     private static final Metadata.Key<String> LOCAL_ONLY =
             Metadata.Key.of("ridgeline-local-only", Metadata.ASCII_STRING_MARSHALLER);
+
+    private static final Metadata.Key<String> TRACE_PARENT =
+            Metadata.Key.of(TraceHeaders.PARENT, Metadata.ASCII_STRING_MARSHALLER);
+    private static final Metadata.Key<String> TRACE_STATE =
+            Metadata.Key.of(TraceHeaders.STATE, Metadata.ASCII_STRING_MARSHALLER);
 
     private final Stores stores;
     private final NodeContext context;
@@ -57,14 +63,14 @@ public final class EventStoreService implements BindableService {
         DefinitionBuilder definition = new DefinitionBuilder(EventStoreGrpc.getServiceDescriptor());
         definition.bind(
                 EventStoreGrpc.getAppendMethod(),
-                (call, headers) -> new SingleRequestCall.Unary(call, store(headers)::append));
+                (call, headers) -> new SingleRequestCall.Unary(call, traced(headers)::append));
         definition.bind(
                 EventStoreGrpc.getAppendAcrossMethod(),
                 (call, headers) -> new SingleRequestCall.Unary(call, store(headers)::appendAcross));
         definition.bind(
                 EventStoreGrpc.getAppendInOrderMethod(),
                 (call, headers) ->
-                        new SingleRequestCall.Unary(call, store(headers)::appendInOrder));
+                        new SingleRequestCall.Unary(call, traced(headers)::appendInOrder));
         definition.bind(
                 EventStoreGrpc.getReadStreamMethod(),
                 scan(ReadStreamRequest.parser(), ScanRequest::of));
@@ -120,6 +126,16 @@ public final class EventStoreService implements BindableService {
                                         EncodedMessage.of(
                                                 answer.apply(Require.parsed(parser, message))
                                                         .toByteArray())));
+    }
+
+    /// Not for a call with many requests, all of which would be traced for as long as it lasts.
+    private Store traced(Metadata headers) {
+        Iterable<String> states = headers.getAll(TRACE_STATE);
+        return store(headers)
+                .inTrace(
+                        TraceHeaders.of(
+                                headers.get(TRACE_PARENT),
+                                states == null ? null : String.join(",", states)));
     }
 
     private Store store(Metadata headers) {

@@ -32,7 +32,7 @@ public final class PartitionMerge implements AutoCloseable {
 
     private static final int LOCAL_PAGE_BYTES_MIN = 32 << 10;
 
-    /// The pause after which pages are read again, since events may have been trimmed or skipped.
+    /// The pause after which pages are read again, since removals are not counted for that long.
     private static final long PAGES_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /// A takeover takes less, so only a partition without a quorum is reported.
@@ -63,6 +63,9 @@ public final class PartitionMerge implements AutoCloseable {
 
     private long waitingSince;
     private long steppedAt = System.nanoTime();
+
+    /// The count of removals before the oldest page was read.
+    private long removals;
 
     /// @param followsChildren whether the merge goes on with children that are not selected
     /// @param opener creates the source of a partition when its turn has come
@@ -153,9 +156,11 @@ public final class PartitionMerge implements AutoCloseable {
         ClosedTimeWaiters waiters = context.time().waiters();
         context.buffers().onResume(merge);
         long now = System.nanoTime();
-        if (now - steppedAt > PAGES_NANOS || waitedNanos() > PAGES_NANOS) {
+        long removed = context.removals().count();
+        if (removed != removals || now - steppedAt > PAGES_NANOS || waitedNanos() > PAGES_NANOS) {
             merge.evict();
         }
+        removals = removed;
         steppedAt = now;
         findLatestPlace();
         LogMerge.Pause pause = merge.deliver();
@@ -172,6 +177,10 @@ public final class PartitionMerge implements AutoCloseable {
         }
         if (merge.heldBytes() > 0) {
             context.buffers().onPause(merge);
+            // A reader that keeps up waits often, but only for the events of the last moment.
+            if (pause == LogMerge.Pause.YIELDED) {
+                context.removals().want();
+            }
         }
         return pause;
     }

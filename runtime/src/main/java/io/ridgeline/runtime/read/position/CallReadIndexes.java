@@ -54,9 +54,7 @@ public final class CallReadIndexes {
         ConfirmedLog.readableState(partition);
         ReadIndexResult.Ready standing = partition.standingReadIndex();
         ReadIndex.UpTo index = standing == null ? null : ReadIndex.UpTo.of(standing);
-        if (index != null
-                && sequence <= index.lastSequence()
-                && !needsPublishedState(partition, index)) {
+        if (index != null && sequence <= index.lastSequence() && index.end() == null) {
             known.put(partition.id(), index);
         } else {
             ask(partition, new Level.Linearizable(partitionKey), sequence, deadlineNanos);
@@ -74,20 +72,13 @@ public final class CallReadIndexes {
                         case ReadIndex.UpTo upTo -> known.put(partition.id(), upTo);
                         case ReadIndex.Refused(Refusal why) -> refusal = why;
                     }
-                    if (index instanceof ReadIndex.UpTo upTo
-                            && needsPublishedState(partition, upTo)) {
+                    if (index instanceof ReadIndex.UpTo upTo && upTo.end() != null) {
+                        // The read will look for the children of the partition.
                         ReadIndexes.afterPublishing(partition, this::onAnswered);
                     } else {
                         onAnswered();
                     }
                 });
-    }
-
-    /// The read will look for the children of the partition, or apply its trims to its ancestors.
-    private static boolean needsPublishedState(Partition partition, ReadIndex.UpTo index) {
-        return index.end() != null
-                || (!partition.parents().isEmpty()
-                        && partition.published().watermark().index() < index.index());
     }
 
     private void onAnswered() {

@@ -88,11 +88,11 @@ public final class ReadIndexes {
 
     /// Passes requests to the shard loops of the partitions.
     public static void submit(Partition partition, ReadIndexRequest request) {
-        partition.loop().submit((shard, nowNanos) -> shard.onReadIndex(request, nowNanos));
+        partition.loop().requestReadIndex(request);
     }
 
-    /// Runs a task on the shard's thread once the state that belongs to a read index is published,
-    /// which happens at the end of a turn.
+    /// Runs a task on the shard's thread after a turn. By then, the children of a partition that
+    /// has ended up to a read index are published, too.
     public static void afterPublishing(Partition partition, Runnable task) {
         partition.loop().submit((_, _) -> partition.loop().afterTurn(task));
     }

@@ -2,10 +2,10 @@ package io.ridgeline.runtime.read.scan;
 
 import io.ridgeline.engine.lineage.PartitionEnd;
 import io.ridgeline.engine.request.MetadataStreams;
-import io.ridgeline.runtime.access.NoticeStreams;
 import io.ridgeline.runtime.call.CallMemory;
 import io.ridgeline.runtime.read.cursor.EventFilter;
 import io.ridgeline.runtime.read.merge.MergeStart;
+import io.ridgeline.runtime.read.position.AncestorErasures;
 import io.ridgeline.runtime.read.position.CallReadIndexes;
 import io.ridgeline.runtime.read.position.KeyPartitions;
 import io.ridgeline.runtime.read.position.Positions;
@@ -23,7 +23,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// A scan that may have to ask coordinators before it begins: a read for its end, and a
@@ -32,6 +31,7 @@ public final class PendingScan {
     private final ScanRequest request;
     private final ScanContext context;
     private final CallReadIndexes readIndexes;
+    private final AncestorErasures ancestors;
 
     /// Null until the scan begins if its memory is not counted, since patterns can be large.
     private @Nullable EventFilter filter;
@@ -40,7 +40,6 @@ public final class PendingScan {
     private @Nullable ScanPlan plan;
 
     private boolean isLinearizable;
-    private boolean hasRequestedAncestors;
 
     /// @throws RefusedException if the reader may not see the stream, or memory is short
     public PendingScan(ScanRequest request, ScanContext context) {
@@ -50,6 +49,7 @@ public final class PendingScan {
         this.request = request;
         this.context = context;
         readIndexes = new CallReadIndexes(context.readIndexes(), context.wake());
+        ancestors = new AncestorErasures(readIndexes, context.deadlineNanos());
         CallMemory memory = context.memory();
         if (memory != null) {
             filter = request.filter().get();
@@ -93,15 +93,11 @@ public final class PendingScan {
     /// {@return whether the stream of a read that has begun has metadata}
     public boolean hasMetadata() {
         KeyPartitions ofKey = Objects.requireNonNull(plan).ofKey();
-        return ofKey != null && hasEvents(ofKey, MetadataStreams::of);
-    }
-
-    /// {@return whether this reads a stream, and another one that belongs to it has events}
-    private boolean hasEvents(KeyPartitions ofKey, UnaryOperator<String> nameOfOther) {
-        return request.source() instanceof Source.OfStream(StreamKey stream)
+        return ofKey != null
+                && request.source() instanceof Source.OfStream(StreamKey stream)
                 && ofKey.nextVersion(
                                 new StreamKey(
-                                        stream.partitionKey(), nameOfOther.apply(stream.stream())),
+                                        stream.partitionKey(), MetadataStreams.of(stream.stream())),
                                 readIndexes.of(ofKey.owner()).index())
                         > 0;
     }
@@ -129,24 +125,16 @@ public final class PendingScan {
         return null;
     }
 
-    /// The notice of an erasure is in the newest partition, but its record can be in an ancestor,
-    /// whose replica here may lag. A read that includes the notice must not return the content.
-    ///
-    /// @return whether it has requested further read indexes
+    /// {@return whether it has requested further read indexes}
     private boolean requestErasuresInAncestors(ScanPlan ready, ScanRequest.End end) {
         KeyPartitions ofKey = ready.ofKey();
-        if (ofKey == null
-                || ofKey.ancestors().isEmpty()
-                || hasRequestedAncestors
-                || !(end.isLinearizable() || end.visible().getPartitionsCount() > 0)
-                || !hasEvents(ofKey, NoticeStreams::of)) {
-            return false;
-        }
-        hasRequestedAncestors = true;
-        for (Partition ancestor : ofKey.ancestors()) {
-            readIndexes.requireLatest(ancestor, null, -1, context.deadlineNanos());
-        }
-        return true;
+        return ofKey != null
+                && (end.isLinearizable() || end.visible().getPartitionsCount() > 0)
+                && ancestors.request(
+                        ofKey,
+                        request.source() instanceof Source.OfStream(StreamKey stream)
+                                ? stream
+                                : null);
     }
 
     private ScanPlan requestEnds(ScanPlan next, ScanRequest.End end) {

@@ -14,7 +14,9 @@ import io.ridgeline.spi.storage.LogPosition;
 import io.ridgeline.spi.storage.LogReader;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.stream.LongStream;
 
@@ -55,6 +57,12 @@ public final class FakeReplica implements LogReader {
 
     public final Partition partition = QuietLoop.withLog(PARTITION, this);
     Runnable duringNextRead = () -> {};
+    /// The number of entries that a forward query returns.
+    public int pageEntries = 1;
+
+    /// The first version that trims have left.
+    public long firstVersion;
+
     private long size;
     private int reads;
 
@@ -93,8 +101,9 @@ public final class FakeReplica implements LogReader {
             long sequence, Direction direction, long lastIndex, int bytesMax) {
         onRead();
         long end = Math.min(size, lastIndex);
-        return LongStream.of(
-                        direction == Direction.FORWARD ? sequence : Math.min(sequence, end - 1))
+        long first = direction == Direction.FORWARD ? sequence : Math.min(sequence, end - 1);
+        return LongStream.iterate(first, each -> each + 1)
+                .limit(direction == Direction.FORWARD ? pageEntries : 1)
                 .filter(found -> found >= 0 && found < end)
                 .mapToObj(FakeReplica::entry)
                 .toList();
@@ -122,6 +131,13 @@ public final class FakeReplica implements LogReader {
             String prefix, StreamKey after, long lastIndex, int countMax) {
         onRead();
         return Optional.empty();
+    }
+
+    @Override
+    public Map<StreamKey, Long> firstVersions(Set<StreamKey> streams, long lastIndex) {
+        return firstVersion > 0
+                ? Map.of(STREAM, firstVersion)
+                : LogReader.super.firstVersions(streams, lastIndex);
     }
 
     @Override

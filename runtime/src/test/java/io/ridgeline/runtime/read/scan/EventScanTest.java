@@ -16,6 +16,7 @@ import io.ridgeline.runtime.memory.MemoryShare;
 import io.ridgeline.runtime.read.cursor.EventFilter;
 import io.ridgeline.runtime.read.log.FakeReplica;
 import io.ridgeline.runtime.read.log.FakeReplica.Fault;
+import io.ridgeline.runtime.read.log.Removals;
 import io.ridgeline.runtime.read.merge.MergeBuffers;
 import io.ridgeline.runtime.read.merge.MergeContext;
 import io.ridgeline.runtime.read.merge.MergeStops;
@@ -172,6 +173,33 @@ class EventScanTest {
         assertThat(reads.subList(1, 3)).allMatch(count -> count <= 8);
     }
 
+    @Test
+    void aMergeReadsItsPageAgainAfterARemoval() {
+        FakeReplica replica = new FakeReplica();
+        replica.pageEntries = FakeReplica.EVENTS;
+        List<Long> sequences = new ArrayList<>();
+        ScanRequest request =
+                ScanRequest.endless(
+                        new Source.Merged(List.of(), OrderStart.getDefaultInstance(), false),
+                        new Start.At(0),
+                        () -> EventFilter.of(Filter.getDefaultInstance()));
+        Removals removals = new Removals();
+        try (EventScan scan =
+                begin(
+                        replica,
+                        new MergeStops(),
+                        removals,
+                        request,
+                        event -> !sequences.add(event.content().sequence()))) {
+            scan.step(1);
+            replica.firstVersion = 5;
+            removals.add(FakeReplica.STREAM);
+            scan.step(1);
+        }
+
+        assertThat(sequences).containsExactly(0L, 5L);
+    }
+
     private static List<Long> all(ScanRequest request) {
         List<Long> all = LongStream.range(0, FakeReplica.EVENTS).boxed().toList();
         return request.direction() == Direction.FORWARD ? all : all.reversed();
@@ -179,6 +207,15 @@ class EventScanTest {
 
     private static EventScan begin(
             FakeReplica replica, MergeStops stops, ScanRequest request, ScanSink sink) {
+        return begin(replica, stops, new Removals(), request, sink);
+    }
+
+    private static EventScan begin(
+            FakeReplica replica,
+            MergeStops stops,
+            Removals removals,
+            ScanRequest request,
+            ScanSink sink) {
         PartitionTable table =
                 new PartitionTable(
                         QuietLoop.CLUSTER, List.of(replica.partition), _ -> replica.partition.id());
@@ -189,6 +226,7 @@ class EventScanTest {
                         NodeTime.of(new NodeId("a"), WallClock.SYSTEM, new NodeThreads()),
                         new MergeBuffers(new MemoryShare(1 << 20)),
                         stops,
+                        removals,
                         1);
         ReadIndexes indexes =
                 new ReadIndexes(
