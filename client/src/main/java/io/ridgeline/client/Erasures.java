@@ -5,8 +5,6 @@ import io.ridgeline.api.v1.EraseResponse;
 import io.ridgeline.api.v1.ErasureGrpc;
 import io.ridgeline.api.v1.GetErasureReceiptRequest;
 import io.ridgeline.client.internal.Failure;
-import io.ridgeline.client.internal.NodeSelector;
-import io.ridgeline.client.internal.Nodes;
 import io.ridgeline.client.internal.UnaryCalls;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,11 +18,9 @@ public final class Erasures {
     private static final int EXAMPLES_MAX = 10;
 
     private final UnaryCalls calls;
-    private final Nodes nodes;
 
-    Erasures(UnaryCalls calls, Nodes nodes) {
+    Erasures(UnaryCalls calls) {
         this.calls = calls;
-        this.nodes = nodes;
     }
 
     /// Erases the data, metadata and tags of the events that were acknowledged before, trimmed ones
@@ -55,8 +51,7 @@ public final class Erasures {
     private EraseResponse send(EraseRequest request, boolean hasBegun) {
         try {
             return RidgelineException.await(
-                    calls.command(
-                            ErasureGrpc.getEraseMethod(), request, NodeSelector.any(nodes, false)),
+                    calls.lengthy(ErasureGrpc.getEraseMethod(), request, true),
                     Failure.of(ErrorCode.CANCELLED, Outcome.UNKNOWN, "interrupted while waiting"));
         } catch (RidgelineException e) {
             if (!hasBegun || e.outcome() == Outcome.UNKNOWN) {
@@ -89,7 +84,7 @@ public final class Erasures {
     }
 
     private EraseResponse ask(EraseRequest dryRun) {
-        return RidgelineClient.await(calls.askAny(ErasureGrpc.getEraseMethod(), dryRun));
+        return RidgelineClient.await(calls.lengthy(ErasureGrpc.getEraseMethod(), dryRun, false));
     }
 
     /// {@return whether a new search finds nothing left to erase, and every node has destroyed the
@@ -122,8 +117,9 @@ public final class Erasures {
     public ErasureReceipt receipt() {
         return ErasureReceipt.of(
                 RidgelineClient.await(
-                        calls.askAny(
+                        calls.lengthy(
                                 ErasureGrpc.getGetErasureReceiptMethod(),
-                                GetErasureReceiptRequest.getDefaultInstance())));
+                                GetErasureReceiptRequest.getDefaultInstance(),
+                                false)));
     }
 }

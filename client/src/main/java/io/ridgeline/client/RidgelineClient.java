@@ -454,7 +454,7 @@ public final class RidgelineClient implements AutoCloseable {
 
     /// {@return the means to destroy the content of events}
     public Erasures erasures() {
-        return new Erasures(unaryCalls, nodes);
+        return new Erasures(unaryCalls);
     }
 
     /// {@return the schema registry}

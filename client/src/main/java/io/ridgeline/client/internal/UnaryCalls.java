@@ -201,6 +201,16 @@ public final class UnaryCalls {
         return start(new Call<>(method, request, candidates, true));
     }
 
+    /// Sends a request that may take any node seconds, like [#askAny] or [#command]. A second node
+    /// would be no faster, so the first gets all the time that is left, unless the [Watchdog] finds
+    /// it frozen.
+    public <Q, R> CompletableFuture<R> lengthy(
+            MethodDescriptor<Q, R> method, Q request, boolean isCommand) {
+        Call<Q, R> call = new Call<>(method, request, NodeSelector.any(nodes, false), isCommand);
+        call.isLengthy = true;
+        return start(call);
+    }
+
     /// Sends a command once to the node with a name, at whichever known address it answers.
     public <Q, R> CompletableFuture<R> commandAt(
             String name, MethodDescriptor<Q, R> method, Q request) {
@@ -269,6 +279,11 @@ public final class UnaryCalls {
         private final long deadlineNanos = System.nanoTime() + options.timeout().toNanos();
         private final CompletableFuture<R> result = new CompletableFuture<>();
 
+        /// The nodes that an attempt has not reached.
+        private final List<Node> unreached = new ArrayList<>();
+
+        private boolean isLengthy;
+
         /// Whether an attempt may have taken effect.
         private boolean mayBeDone;
 
@@ -297,7 +312,7 @@ public final class UnaryCalls {
                         method,
                         request,
                         node,
-                        nodes.all().size() > 1 ? share(left) : left,
+                        nodes.all().size() > 1 && !isLengthy ? share(left) : left,
                         answer -> {
                             node.answered();
                             answeredAt = node.address;
@@ -345,8 +360,21 @@ public final class UnaryCalls {
             attemptAfter(
                     another || soon ? 0 : TimeUnit.MILLISECONDS.toNanos(pause),
                     attempt + 1,
-                    // An earlier answer explains more than a missing one.
-                    last != null && reason.isSilence() ? last : reason);
+                    explanation(node, reason, last));
+        }
+
+        /// An earlier answer explains more than a missing one. But a node that is down is not the
+        /// reason why another has run out of time.
+        private Failure explanation(Node node, Failure reason, @Nullable Failure last) {
+            if (isLengthy && reason.code() == ErrorCode.UNAVAILABLE && !unreached.contains(node)) {
+                unreached.add(node);
+            }
+            if (last == null || !reason.isSilence()) {
+                return reason;
+            }
+            return isLengthy && last.code() == ErrorCode.UNAVAILABLE && !unreached.contains(node)
+                    ? reason
+                    : last;
         }
     }
 

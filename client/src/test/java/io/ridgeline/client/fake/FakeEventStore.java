@@ -290,7 +290,10 @@ final class FakeEventStore extends EventStoreGrpc.EventStoreImplBase {
         if (request.hasPartitionKey()) {
             SortedSet<Integer> all = server.store.partitionsOf(request.getPartitionKey());
             all.headSet(all.last()).forEach(each -> bounds.addAncestors(end(each)));
-            bounds.setEnd(end(all.last()));
+            bounds.setEnd(end(all.last()))
+                    .setNextVersion(
+                            server.store.stream(request.getPartitionKey(), request.getStream())
+                                    .size());
         } else {
             server.store.ended(request.getPartition()).ifPresent(bounds::setEnded);
             bounds.setEnd(end(request.getPartition()));
