@@ -3,6 +3,7 @@ package io.ridgeline.cli.events;
 import io.ridgeline.admin.Plurals;
 import io.ridgeline.admin.json.ErasureJson;
 import io.ridgeline.admin.json.JsonFields;
+import io.ridgeline.api.forms.ReservedNames;
 import io.ridgeline.cli.command.Confirmation;
 import io.ridgeline.cli.command.Converters;
 import io.ridgeline.cli.command.ServerOptions;
@@ -195,7 +196,7 @@ public final class EraseCommand extends Subcommand {
 
     private boolean hasHadEvents(RidgelineClient client, String name) {
         String under = Objects.requireNonNullElse(partitionKey, name);
-        return Stream.of(name, "$$" + name)
+        return Stream.of(name, ReservedNames.METADATA_PREFIX + name)
                 .anyMatch(each -> client.range(each, under).lastVersion() >= 0);
     }
 

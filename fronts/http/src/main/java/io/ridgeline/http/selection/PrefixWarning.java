@@ -1,5 +1,6 @@
 package io.ridgeline.http.selection;
 
+import io.ridgeline.api.forms.Prefixes;
 import io.ridgeline.http.exchange.Reply;
 import java.util.List;
 
@@ -13,7 +14,7 @@ public final class PrefixWarning {
 
     /// Adds the header `Warning` to a response if one of the prefixes of its request needs it.
     public static void add(Reply reply, List<String> prefixes) {
-        if (prefixes.stream().anyMatch(prefix -> prefix.endsWith("*"))) {
+        if (prefixes.stream().anyMatch(Prefixes::hasStar)) {
             reply.header("Warning", WARNING);
         }
     }
