@@ -1,6 +1,5 @@
 package io.ridgeline.cli;
 
-import java.util.Locale;
 import io.ridgeline.cli.backup.BackupCommand;
 import io.ridgeline.cli.backup.RestoreCommand;
 import io.ridgeline.cli.bench.BenchCommand;
@@ -33,6 +32,7 @@ import io.ridgeline.cli.output.Style;
 import io.ridgeline.cli.output.Terminal;
 import io.ridgeline.cli.retention.RetentionCommand;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import picocli.CommandLine;

@@ -276,9 +276,15 @@ public final class Aggregates<S> {
 
     /// @param lastVersion a version that the stream is known to have reached; -1 for none
     private KnownAggregate<S> read(
-            Source.OneStream source, KnownAggregate<S> known, boolean linearizable, long lastVersion) {
+            Source.OneStream source,
+            KnownAggregate<S> known,
+            boolean linearizable,
+            long lastVersion) {
         StreamHistory history =
-                new StreamHistory(client, source).from(known.version() + 1).unchecked(linearizable).reaching(lastVersion);
+                new StreamHistory(client, source)
+                        .from(known.version() + 1)
+                        .unchecked(linearizable)
+                        .reaching(lastVersion);
         if (allowsTrimmed) {
             history.allowTrimmed();
         }

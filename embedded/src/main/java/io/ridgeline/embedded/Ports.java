@@ -1,10 +1,9 @@
 package io.ridgeline.embedded;
 
-import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
-import java.util.ArrayList;
 import io.grpc.BindableService;
 import io.grpc.Server;
 import io.grpc.ServerInterceptors;
+import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.protobuf.services.ProtoReflectionService;
@@ -25,6 +24,7 @@ import io.vertx.core.impl.VertxInternal;
 import io.vertx.ext.web.Router;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
@@ -109,8 +109,10 @@ final class Ports implements AutoCloseable {
     }
 
     private static BindableService healthService(NodeAssembly node) {
-        List<String> names = new ArrayList<>(List.of(HealthStatusManager.SERVICE_NAME_ALL_SERVICES));
-        node.services().forEach(each -> names.add(each.bindService().getServiceDescriptor().getName()));
+        List<String> names =
+                new ArrayList<>(List.of(HealthStatusManager.SERVICE_NAME_ALL_SERVICES));
+        node.services()
+                .forEach(each -> names.add(each.bindService().getServiceDescriptor().getName()));
         HealthStatusManager statuses = new HealthStatusManager();
         node.health()
                 .reportTraffic(isWanted -> {

@@ -1,6 +1,5 @@
 package io.ridgeline.server;
 
-import java.util.Locale;
 import io.quarkus.runtime.Quarkus;
 import io.quarkus.runtime.annotations.QuarkusMain;
 import io.ridgeline.admin.json.JsonFields;
@@ -22,6 +21,7 @@ import io.ridgeline.spi.config.ConfigurationException;
 import io.ridgeline.spi.storage.VerificationReport;
 import java.net.BindException;
 import java.util.List;
+import java.util.Locale;
 import picocli.CommandLine.ParameterException;
 
 /// The entry point of the command `ridgeline`.

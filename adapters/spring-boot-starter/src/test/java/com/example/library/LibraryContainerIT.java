@@ -49,7 +49,8 @@ class LibraryContainerIT {
                             .withFileFromPath(docker, root.resolve(docker))
                             .withFileFromPath("dist/target", root.resolve("dist/target"))
                             .withBuildArg(
-                                    "JRE", System.getProperty("it.jre", "eclipse-temurin:25-jre-noble"))
+                                    "JRE",
+                                    System.getProperty("it.jre", "eclipse-temurin:25-jre-noble"))
                             // One start does not pay for a training run; ContainerIT has the
                             // caches.
                             .withBuildArg("CACHES", "off")

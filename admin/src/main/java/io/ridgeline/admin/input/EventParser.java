@@ -1,8 +1,5 @@
 package io.ridgeline.admin.input;
 
-import java.util.OptionalLong;
-import java.math.BigDecimal;
-import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import io.ridgeline.admin.json.JsonText;
 import io.ridgeline.api.forms.Ids;
@@ -11,12 +8,14 @@ import io.ridgeline.client.Tag;
 import io.ridgeline.client.TransactionTag;
 import java.io.IOException;
 import java.io.InputStream;
+import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Function;

@@ -1,6 +1,5 @@
 package io.ridgeline.admin.input;
 
-import java.util.stream.Stream;
 import io.ridgeline.client.EventData;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -16,6 +15,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Parses timestamps as logs, databases and exports write them: ISO 8601 with common variations,
@@ -222,7 +222,8 @@ public record Timestamps(@Nullable ZoneId zone, @Nullable Unit unit) {
         BigDecimal number = new BigDecimal(text);
         Unit chosen = unit == null ? detect(text, number) : unit;
         BigInteger[] parts =
-                number.subtract(chosen.epoch).scaleByPowerOfTen(chosen.nanosExponent)
+                number.subtract(chosen.epoch)
+                        .scaleByPowerOfTen(chosen.nanosExponent)
                         .setScale(0, RoundingMode.FLOOR)
                         .toBigInteger()
                         .divideAndRemainder(NANOS);

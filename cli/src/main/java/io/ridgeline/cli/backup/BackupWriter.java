@@ -2,8 +2,6 @@ package io.ridgeline.cli.backup;
 
 import static java.util.Objects.requireNonNull;
 
-import java.util.function.Function;
-import io.ridgeline.spi.event.StreamKey;
 import com.google.protobuf.ByteString;
 import io.ridgeline.api.v1.BackupFile;
 import io.ridgeline.api.v1.BackupManifest;
@@ -19,6 +17,7 @@ import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.RidgelineException;
 import io.ridgeline.client.Users;
 import io.ridgeline.spi.event.Events;
+import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
 import java.io.Closeable;
 import java.io.IOException;
@@ -29,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -165,7 +165,12 @@ public final class BackupWriter {
             usersProblem = String.valueOf(e.getMessage());
         }
         Backup backup = folder.commit(number, manifest.build(), format);
-        return new Result(backup, silent, notifyNodes(backup), usersProblem, !purges.lackingTrims().isEmpty());
+        return new Result(
+                backup,
+                silent,
+                notifyNodes(backup),
+                usersProblem,
+                !purges.lackingTrims().isEmpty());
     }
 
     /// Copies the events up to the cut, and moves the cut until it includes the trims of all purged

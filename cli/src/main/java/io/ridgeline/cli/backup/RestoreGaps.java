@@ -1,6 +1,5 @@
 package io.ridgeline.cli.backup;
 
-import org.jspecify.annotations.Nullable;
 import io.ridgeline.api.forms.ReservedNames;
 import io.ridgeline.api.v1.EventFile;
 import io.ridgeline.api.v1.StoredTransaction;
@@ -8,13 +7,10 @@ import io.ridgeline.client.EventKey;
 import io.ridgeline.client.TransactionTag;
 import io.ridgeline.spi.event.Erasure;
 import io.ridgeline.spi.event.Events;
-import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
-import io.ridgeline.spi.event.Trim;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -23,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// Finds what a restore cannot bring back, by reading and checking all files of its plan: events
 /// whose content a later trim has purged, and the other parts of transactions over several keys.

@@ -1,9 +1,9 @@
 package io.ridgeline.cli.load;
 
-import io.ridgeline.admin.input.Timestamps;
 import io.ridgeline.admin.input.EventSource;
 import io.ridgeline.admin.input.InputEvent;
 import io.ridgeline.admin.input.InputException;
+import io.ridgeline.admin.input.Timestamps;
 import io.ridgeline.api.forms.Ids;
 import io.ridgeline.cli.command.PostgresUrl;
 import io.ridgeline.client.EventData;
@@ -57,7 +57,8 @@ public final class AxonJdbcSource implements EventSource {
     /// @param table the name as in SQL
     /// @param context the partition key of all events
     /// @param times reads the times, which are text unless someone has changed their column
-    public AxonJdbcSource(String url, String password, String table, String context, Timestamps times)
+    public AxonJdbcSource(
+            String url, String password, String table, String context, Timestamps times)
             throws IOException {
         this.table = table;
         this.context = context;

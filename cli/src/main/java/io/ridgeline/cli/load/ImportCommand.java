@@ -178,7 +178,11 @@ public final class ImportCommand extends ClientCommand {
             case "axon-jdbc" ->
                     run(
                             new AxonJdbcSource(
-                                    file, terminal().environment("PGPASSWORD", ""), table, context, times.ofFiles()),
+                                    file,
+                                    terminal().environment("PGPASSWORD", ""),
+                                    table,
+                                    context,
+                                    times.ofFiles()),
                             table,
                             -1);
             case "kurrentdb" -> run(new KurrentDbSource(file, isComplete), "KurrentDB", -1);

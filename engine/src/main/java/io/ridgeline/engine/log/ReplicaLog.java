@@ -173,8 +173,7 @@ public final class ReplicaLog {
 
     private void truncateAfter(long index) {
         if (index < watermark.index()) {
-            throw violation(
-                    "would drop " + (index + 1) + " at or below the watermark " + watermark)
+            throw violation("would drop " + (index + 1) + " at or below the watermark " + watermark)
                     .asDivergence();
         }
         long count = lastIndex - index;
@@ -238,7 +237,10 @@ public final class ReplicaLog {
         if (!holds(previous)) {
             if (previous.index() <= watermark.index()) {
                 throw violation(
-                        "coordinator has " + previous + " at or below our watermark " + watermark)
+                                "coordinator has "
+                                        + previous
+                                        + " at or below our watermark "
+                                        + watermark)
                         .asDivergence();
             }
             return Applied.CONFLICT;

@@ -55,7 +55,12 @@ public final class RestoredCopy {
                 configuration
                         .forking(
                                 new Member(self, state.storageId()),
-                                new Fork(history, next, state.nextSequence() - 1, timeMillis, REASON))
+                                new Fork(
+                                        history,
+                                        next,
+                                        state.nextSequence() - 1,
+                                        timeMillis,
+                                        REASON))
                         .encodeAt(Configuration.timeOf(last.get().payload()));
         log.append(
                 Entry.of(

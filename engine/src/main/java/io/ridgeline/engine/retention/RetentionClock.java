@@ -13,8 +13,8 @@ public final class RetentionClock {
     /// Clocks agree if they differ by at most this much, and a larger step is a jump.
     public static final long TOLERANCE_MICROS = 600_000_000L;
 
-    /// The longest downtime that a node believes. Its peers are no proof, since all of them may have
-    /// started with the same wrong time.
+    /// The longest downtime that a node believes. Its peers are no proof, since all of them may
+    /// have started with the same wrong time.
     public static final long DOWNTIME_MICROS_MAX = 86_400_000_000L;
 
     /// The state that outlasts a restart.

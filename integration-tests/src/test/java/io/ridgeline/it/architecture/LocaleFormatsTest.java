@@ -20,8 +20,20 @@ import org.junit.jupiter.api.Test;
 /// locale, too, but the client and the test kit cannot change that of their application.
 class LocaleFormatsTest {
     private static final List<String> SHIPPED =
-            List.of("spi", "api", "engine", "runtime", "server", "embedded", "launcher", "client",
-                    "admin", "cli", "plugins", "fronts", "adapters");
+            List.of(
+                    "spi",
+                    "api",
+                    "engine",
+                    "runtime",
+                    "server",
+                    "embedded",
+                    "launcher",
+                    "client",
+                    "admin",
+                    "cli",
+                    "plugins",
+                    "fronts",
+                    "adapters");
     private static final Pattern LITERAL =
             Pattern.compile("(Locale\\.ROOT,\\s*)?\"((?:[^\"\\\\\\n]++|\\\\.)*+)\"");
     private static final Pattern NUMBER = Pattern.compile("%[-0-9$]*(\\.[0-9]+)?[df]");
@@ -83,7 +95,8 @@ class LocaleFormatsTest {
             return;
         }
         try (Stream<Path> children = Files.list(folder)) {
-            for (Path child : children.filter(each -> Files.exists(each.resolve("pom.xml"))).toList()) {
+            for (Path child :
+                    children.filter(each -> Files.exists(each.resolve("pom.xml"))).toList()) {
                 addSources(child, sources);
             }
         }

@@ -54,7 +54,9 @@ class BackupTrimsIT {
 
     @BeforeAll
     static void startDatabase() {
-        database = TestDatabase.start(TestEnvironment.folder(BackupTrimsIT.class, "postgres"), Map.of());
+        database =
+                TestDatabase.start(
+                        TestEnvironment.folder(BackupTrimsIT.class, "postgres"), Map.of());
     }
 
     @AfterAll
@@ -164,7 +166,13 @@ class BackupTrimsIT {
                     .isInstanceOf(MissingEventsException.class)
                     .hasMessageContaining("versions " + saved + " to " + saved);
         }
-        assertThat(counts(client).allowTrimmed().build().execute("account", _ -> List.of()).aggregate().state())
+        assertThat(
+                        counts(client)
+                                .allowTrimmed()
+                                .build()
+                                .execute("account", _ -> List.of())
+                                .aggregate()
+                                .state())
                 .isEqualTo(saved);
     }
 

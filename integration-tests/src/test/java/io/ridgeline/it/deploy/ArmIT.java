@@ -41,7 +41,8 @@ class ArmIT {
                         .with("ridgeline.timings.write-timeout", "1m")
                         .with("ridgeline.timings.read-timeout", "1m")
                         .start();
-        String command = Files.readString(Path.of("/proc/" + emulated.process().pid() + "/cmdline"));
+        String command =
+                Files.readString(Path.of("/proc/" + emulated.process().pid() + "/cmdline"));
         appendAndKill(emulated, "emulated");
         assertThat(command).contains("arm64");
 

@@ -32,9 +32,9 @@ class ScriptOptionsIT {
         "JDK_JAVA_OPTIONS, -XX:+UseParallelGC"
     })
     void commandsRunInTheEnvironmentOfANode(String variable, String options) {
-        for (List<String> words :
-                List.of(List.of("status", "--help"), List.of("config", "show"))) {
-            succeeded(Command.of(folder, SCRIPT, words.get(0), words.get(1)).with(variable, options));
+        for (List<String> words : List.of(List.of("status", "--help"), List.of("config", "show"))) {
+            succeeded(
+                    Command.of(folder, SCRIPT, words.get(0), words.get(1)).with(variable, options));
         }
     }
 
@@ -56,7 +56,16 @@ class ScriptOptionsIT {
         String mountAndStart = "mount --bind size \"$0\" && exec \"$1\" start";
 
         List<String> options =
-                options(Command.of(folder, "unshare", "-m", "sh", "-c", mountAndStart, HUGE_PAGE_SIZE, SCRIPT));
+                options(
+                        Command.of(
+                                folder,
+                                "unshare",
+                                "-m",
+                                "sh",
+                                "-c",
+                                mountAndStart,
+                                HUGE_PAGE_SIZE,
+                                SCRIPT));
 
         assertThat(options.contains("-XX:+UseTransparentHugePages")).isEqualTo(areUsed);
     }
@@ -85,7 +94,8 @@ class ScriptOptionsIT {
     private List<String> options(Command command) throws IOException {
         Path jdk = Files.createDirectories(folder.resolve("jdk/bin")).getParent();
         Files.writeString(jdk.resolve("release"), "JAVA_VERSION=\"25.0.3\"\n");
-        Path java = Files.writeString(jdk.resolve("bin/java"), "#!/bin/sh\nprintf '%s\\n' \"$@\"\n");
+        Path java =
+                Files.writeString(jdk.resolve("bin/java"), "#!/bin/sh\nprintf '%s\\n' \"$@\"\n");
         assertThat(java.toFile().setExecutable(true)).isTrue();
         return succeeded(command.with("JAVA_HOME", jdk.toString())).out().lines().toList();
     }

@@ -63,8 +63,10 @@ class CopiedVolumeIT {
     @Test
     void theCommandWorksOnPostgresql() {
         try (TestDatabase database =
-                TestDatabase.start(TestEnvironment.folder(CopiedVolumeIT.class, "postgres"), Map.of())) {
-            Node.Launcher launcher = Node.on(folder.resolve("data")).with("ridgeline.partitions", "1");
+                TestDatabase.start(
+                        TestEnvironment.folder(CopiedVolumeIT.class, "postgres"), Map.of())) {
+            Node.Launcher launcher =
+                    Node.on(folder.resolve("data")).with("ridgeline.partitions", "1");
             List<String> settings = new ArrayList<>(List.of("-Dridgeline.storage.type=postgres"));
             launcher.with("ridgeline.storage.type", "postgres");
             database.newSettings()
@@ -103,7 +105,11 @@ class CopiedVolumeIT {
             }
 
             cluster.restart(1);
-            cluster.eventually(PATIENCE, () -> assertThat(cluster.node(2).log()).containsPattern("votes in (partition 0|2 partitions)"));
+            cluster.eventually(
+                    PATIENCE,
+                    () ->
+                            assertThat(cluster.node(2).log())
+                                    .containsPattern("votes in (partition 0|2 partitions)"));
             cluster.kill(1);
 
             assertThat(types(cluster)).startsWith("Early", "Acknowledged");
@@ -123,7 +129,8 @@ class CopiedVolumeIT {
                     PATIENCE,
                     () ->
                             assertThat(cluster.node(1).log())
-                                    .contains("that the other nodes have lost", "#a-copy-of-a-volume")
+                                    .contains(
+                                            "that the other nodes have lost", "#a-copy-of-a-volume")
                                     .doesNotContain("internal error"));
 
             cluster.numbers().forEach(cluster::kill);
@@ -133,7 +140,14 @@ class CopiedVolumeIT {
                     () -> {
                         JsonNode plan = cli.json("partition", "recover", "0", "--dry-run");
                         String token = plan.get("token").asText();
-                        cli.json("partition", "recover", "0", "--accept-loss", token, "--reason", "copy");
+                        cli.json(
+                                "partition",
+                                "recover",
+                                "0",
+                                "--accept-loss",
+                                token,
+                                "--reason",
+                                "copy");
                     });
             assertThat(types(cluster)).containsExactly("Early", "Acknowledged");
         }
@@ -174,7 +188,8 @@ class CopiedVolumeIT {
 
     private void copy(Path from, Path to) throws IOException {
         TestEnvironment.delete(to);
-        assertThat(Command.of(folder, "cp", "-a", from.toString(), to.toString()).run().exit()).isZero();
+        assertThat(Command.of(folder, "cp", "-a", from.toString(), to.toString()).run().exit())
+                .isZero();
     }
 
     /// Runs a node for one append.
@@ -201,7 +216,8 @@ class CopiedVolumeIT {
     }
 
     private static List<String> types(RidgelineClient client) {
-        try (Stream<RecordedEvent> events = client.read(Source.stream("s")).linearizable().stream()) {
+        try (Stream<RecordedEvent> events =
+                client.read(Source.stream("s")).linearizable().stream()) {
             return events.map(RecordedEvent::type).toList();
         }
     }

@@ -135,9 +135,7 @@ class RemovalsIT {
             case SKIP ->
                     client.operations()
                             .skip(
-                                    client.read(Source.stream(stream)).stream()
-                                            .toList()
-                                            .getFirst(),
+                                    client.read(Source.stream(stream)).stream().toList().getFirst(),
                                     "a test");
             case ERASURE -> client.erasures().erase(Erase.stream(stream));
         }

@@ -16,7 +16,11 @@ class GrpcHealthIT {
     @Test
     void aNodeServesOnlyWhileItReachesAMajority() {
         try (LocalCluster cluster =
-                LocalCluster.of(folder, 3, node -> node.noticingSlowness().with("ridgeline.partitions", "1")).start()) {
+                LocalCluster.of(
+                                folder,
+                                3,
+                                node -> node.noticingSlowness().with("ridgeline.partitions", "1"))
+                        .start()) {
             await(cluster, ServingStatus.SERVING);
             cluster.pause(2);
             cluster.pause(3);

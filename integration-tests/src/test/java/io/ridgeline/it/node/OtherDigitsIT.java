@@ -32,7 +32,10 @@ class OtherDigitsIT {
             Cli cli = new Cli(folder, node.port());
             for (String line :
                     new String[] {
-                        "append s --type T --data 1", "status", "backup create backups", "backup list backups"
+                        "append s --type T --data 1",
+                        "status",
+                        "backup create backups",
+                        "backup list backups"
                     }) {
                 Outcome outcome = cli.command(line.split(" ")).with(VARIABLE, PERSIAN).run();
                 assertThat(outcome.exit()).as("%s", outcome).isZero();

@@ -42,7 +42,8 @@ class FileSystemsIT {
 
     private static LoopDisk mount(String type, String name) throws IOException {
         Optional<LoopDisk> disk =
-                LoopDisk.mount(TestEnvironment.folder(FileSystemsIT.class, name + "-" + type), type);
+                LoopDisk.mount(
+                        TestEnvironment.folder(FileSystemsIT.class, name + "-" + type), type);
         assumeTrue(disk.isPresent(), type + " cannot be mounted here");
         return disk.get();
     }

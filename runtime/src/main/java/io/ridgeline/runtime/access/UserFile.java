@@ -1,15 +1,13 @@
 package io.ridgeline.runtime.access;
 
-import io.ridgeline.spi.config.ConfigFiles;
 import io.ridgeline.runtime.access.Account.Login;
+import io.ridgeline.spi.config.ConfigFiles;
 import io.ridgeline.spi.config.ConfigurationException;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;

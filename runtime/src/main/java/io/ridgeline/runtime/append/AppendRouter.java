@@ -259,8 +259,7 @@ record AppendRouter(NodeContext context, RemoteNodes remoteNodes, AdmissionContr
                 long deadline,
                 PendingAppend pending) {
             if (!append.trace().isEmpty()) {
-                batch.trace(
-                        pending, TracedWrite.of(partition.id(), transaction, append.trace()));
+                batch.trace(pending, TracedWrite.of(partition.id(), transaction, append.trace()));
             }
             pending.setMismatch(append.mismatch());
             batch.add(

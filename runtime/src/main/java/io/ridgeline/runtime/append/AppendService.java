@@ -75,7 +75,9 @@ public final class AppendService {
             parsed =
                     List.of(
                             AppendRequestParser.parseRequest(
-                                    message, dependencies.limits(), dependencies.clock().micros())
+                                            message,
+                                            dependencies.limits(),
+                                            dependencies.clock().micros())
                                     .inTrace(trace));
         } catch (MalformedProtoException e) {
             throw RefusedException.invalid("message", "is not an AppendRequest: " + e.getMessage());

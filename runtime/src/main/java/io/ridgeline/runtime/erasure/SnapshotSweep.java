@@ -59,7 +59,8 @@ final class SnapshotSweep {
 
     private List<Entry> nextNotices(LogView log) {
         long next = nextSequences.getOrDefault(log.partition().id(), 0L);
-        return log.confirmed().select(NoticeStreams.ALL, next, Direction.FORWARD, LogView.PAGE_BYTES);
+        return log.confirmed()
+                .select(NoticeStreams.ALL, next, Direction.FORWARD, LogView.PAGE_BYTES);
     }
 
     /// @param candidates include some notices, in their order

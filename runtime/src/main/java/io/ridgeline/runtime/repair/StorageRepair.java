@@ -1,6 +1,5 @@
 package io.ridgeline.runtime.repair;
 
-import java.util.UUID;
 import io.ridgeline.engine.log.RestoredCopy;
 import io.ridgeline.engine.log.RestoredVote;
 import io.ridgeline.runtime.cluster.ClusterRecord;
@@ -20,6 +19,7 @@ import io.ridgeline.spi.storage.StorageException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.UUID;
 import java.util.function.Predicate;
 
 /// Repairs damage that a start cannot repair by itself. The node must not be running.
@@ -70,7 +70,8 @@ public final class StorageRepair {
         FORKED
     }
 
-    private StorageRepair(NodeId self, boolean dryRun, boolean isCopy, Predicate<PartitionId> restored) {
+    private StorageRepair(
+            NodeId self, boolean dryRun, boolean isCopy, Predicate<PartitionId> restored) {
         this.self = self;
         this.dryRun = dryRun;
         this.isCopy = isCopy;
@@ -85,13 +86,17 @@ public final class StorageRepair {
     ///   nodes
     /// @throws StorageException if a running node uses the data, or if it cannot be read at all
     public static Report run(
-            NodeConfiguration configuration, boolean dryRun, boolean isCopy, Predicate<PartitionId> restored) {
+            NodeConfiguration configuration,
+            boolean dryRun,
+            boolean isCopy,
+            Predicate<PartitionId> restored) {
         EventStorage storage =
                 configuration
                         .provider(ProviderKind.STORAGE, EventStorageProvider.class)
                         .call((provider, context) -> provider.repair(context, dryRun));
         try (storage) {
-            StorageRepair repair = new StorageRepair(configuration.node(), dryRun, isCopy, restored);
+            StorageRepair repair =
+                    new StorageRepair(configuration.node(), dryRun, isCopy, restored);
             return PersistentNodeState.storedRecord(storage, configuration.dataFolder())
                     .map(record -> repair.run(storage, record))
                     .orElseGet(() -> new Report(0, List.of()));

@@ -280,8 +280,9 @@ public final class ShardLoop implements Ports {
         answers.add(task);
     }
 
-    /// Passes a request to the shard. The engine answers in the middle of a turn, but reads also use
-    /// the published state, as for trims and skips. So a read index waits until that includes it.
+    /// Passes a request to the shard. The engine answers in the middle of a turn, but reads also
+    /// use the published state, as for trims and skips. So a read index waits until that includes
+    /// it.
     public void requestReadIndex(ReadIndexRequest request) {
         ReadIndexRequest published =
                 new ReadIndexRequest(

@@ -65,7 +65,10 @@ public record WriteSpan(Tracer tracer, Span span, Instant origin) {
     public TraceHeaders headers() {
         Map<String, String> headers = new HashMap<>();
         W3CTraceContextPropagator.getInstance()
-                .inject(Context.root().with(span), headers, (_, key, value) -> headers.put(key, value));
+                .inject(
+                        Context.root().with(span),
+                        headers,
+                        (_, key, value) -> headers.put(key, value));
         return TraceHeaders.of(headers.get(TraceHeaders.PARENT), headers.get(TraceHeaders.STATE));
     }
 

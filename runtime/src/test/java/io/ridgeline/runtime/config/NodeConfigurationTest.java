@@ -3,7 +3,6 @@ package io.ridgeline.runtime.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.util.List;
 import io.ridgeline.runtime.provider.ProviderKind;
 import io.ridgeline.spi.config.ConfigurationException;
 import io.ridgeline.spi.storage.EventStorageProvider;
@@ -11,6 +10,7 @@ import io.smallrye.config.PropertiesConfigSource;
 import io.smallrye.config.SmallRyeConfigBuilder;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;

@@ -1,9 +1,9 @@
 package io.ridgeline.server.dev;
 
-import java.io.StringReader;
-import io.ridgeline.spi.config.ConfigFiles;
 import io.ridgeline.runtime.config.NodeConfiguration;
+import io.ridgeline.spi.config.ConfigFiles;
 import java.io.IOException;
+import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;

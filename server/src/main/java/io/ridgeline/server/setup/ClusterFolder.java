@@ -1,10 +1,10 @@
 package io.ridgeline.server.setup;
 
-import io.ridgeline.spi.config.ConfigFiles;
 import io.ridgeline.admin.SystemErrors;
 import io.ridgeline.runtime.access.UserFile;
 import io.ridgeline.runtime.provider.ProviderKind;
 import io.ridgeline.server.command.UsageException;
+import io.ridgeline.spi.config.ConfigFiles;
 import io.ridgeline.spi.config.ConfigurationException;
 import io.ridgeline.spi.transport.TransportProvider;
 import java.io.IOException;

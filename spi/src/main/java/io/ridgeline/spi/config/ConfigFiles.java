@@ -16,8 +16,8 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.Set;
 
-/// Reads the files that configure a node, as editors save them and as orchestrators mount them.
-/// All methods block, and any thread may call them.
+/// Reads the files that configure a node, as editors save them and as orchestrators mount them. All
+/// methods block, and any thread may call them.
 public final class ConfigFiles {
     private static final String BYTE_ORDER_MARK = "\uFEFF";
     private static final Set<PosixFilePermission> SHARED_WITH_GROUP =

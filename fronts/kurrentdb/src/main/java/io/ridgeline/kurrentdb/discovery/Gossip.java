@@ -98,8 +98,7 @@ public final class Gossip {
         if (used == null || advertised == null) {
             return used == null ? advertised : used;
         }
-        boolean isTunnel =
-                advertised.getPort() == ownPort && LOOPBACK.contains(used.getAddress());
+        boolean isTunnel = advertised.getPort() == ownPort && LOOPBACK.contains(used.getAddress());
         return used.getPort() != ownPort || isTunnel ? used : advertised;
     }
 

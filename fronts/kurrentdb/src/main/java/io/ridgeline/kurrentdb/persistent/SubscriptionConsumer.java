@@ -74,7 +74,8 @@ public final class SubscriptionConsumer {
         this.options = options;
         this.settings = settings;
         messages = new ConsumerEvents(call, settings, options.getUuidOption().hasString());
-        OpenIds ids = new OpenIds(Math.max(timeoutNanos(), LATE_ANSWER_NANOS_MIN), System::nanoTime);
+        OpenIds ids =
+                new OpenIds(Math.max(timeoutNanos(), LATE_ANSWER_NANOS_MIN), System::nanoTime);
         events =
                 isWorkQueue
                         ? new OpenWorkItems(ids)

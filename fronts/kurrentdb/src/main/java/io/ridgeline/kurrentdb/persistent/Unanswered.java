@@ -24,8 +24,8 @@ sealed interface Unanswered permits OpenEvents, OpenWorkItems {
 
     /// Opens a batch.
     ///
-    /// @return the events to send to the consumer. They end before one whose id is [reserved
-    ///   for another event][OpenIds]; an answer later returns that one to the group unhandled
+    /// @return the events to send to the consumer. They end before one whose id is [reserved for
+    ///   another event][OpenIds]; an answer later returns that one to the group unhandled
     List<RecordedEvent> open(ConsumeResponse.Batch batch, long nowNanos);
 
     /// Takes the verdict on an event. An unknown id is ignored.

@@ -67,10 +67,7 @@ final class Maintenance implements AutoCloseable {
         if (!disk.hasThreads()) {
             return work();
         }
-        if (preallocator.isDue()
-                || index.isDue()
-                || segmentCompactor.isDue()
-                || eraser.isDue()) {
+        if (preallocator.isDue() || index.isDue() || segmentCompactor.isDue() || eraser.isDue()) {
             wakeThread();
         }
         // An erasure needs the owner to continue, even if nothing is written any more.

@@ -136,7 +136,10 @@ class DamagedFilesTest {
         if (!path.contains("segment-")) {
             return 0;
         }
-        int bytes = hitsBothDirectories(path, damage) ? TestStore.SEGMENT_BYTES : damage.to - damage.from;
+        int bytes =
+                hitsBothDirectories(path, damage)
+                        ? TestStore.SEGMENT_BYTES
+                        : damage.to - damage.from;
         return bytes / TestStore.DATA_BYTES + NEIGHBOURS;
     }
 

@@ -1,9 +1,8 @@
 package io.ridgeline.topology.gossip;
 
-import java.nio.charset.CharacterCodingException;
 import io.ridgeline.spi.config.ConfigFiles;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributeView;

@@ -1,9 +1,9 @@
 package io.ridgeline.topology.fixed;
 
-import io.ridgeline.spi.config.ConfigFiles;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.ProtocolVersions;
 import io.ridgeline.spi.ProviderContext;
+import io.ridgeline.spi.config.ConfigFiles;
 import io.ridgeline.spi.config.ConfigKey;
 import io.ridgeline.spi.config.ConfigurationException;
 import io.ridgeline.spi.topology.ClusterView;
@@ -12,7 +12,6 @@ import io.ridgeline.spi.topology.Topology;
 import io.ridgeline.spi.topology.TopologyProvider;
 import io.ridgeline.spi.transport.Credentials;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -84,7 +83,9 @@ public final class StaticTopologyProvider implements TopologyProvider {
     private static ClusterView read(NodeId self, String file) {
         try {
             List<String> lines =
-                    ConfigFiles.readText(Path.of(file)).lines().map(String::strip)
+                    ConfigFiles.readText(Path.of(file))
+                            .lines()
+                            .map(String::strip)
                             .filter(line -> !line.isBlank() && !line.startsWith("#"))
                             .toList();
             if (lines.isEmpty()) {

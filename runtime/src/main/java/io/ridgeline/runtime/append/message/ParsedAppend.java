@@ -33,7 +33,8 @@ public record ParsedAppend(
         @Nullable Refusal mismatch) {
 
     static ParsedAppend refused(Refusal refusal, int bytes) {
-        return new ParsedAppend(null, List.of(), null, 0, bytes, TraceHeaders.NONE, 0, refusal, null);
+        return new ParsedAppend(
+                null, List.of(), null, 0, bytes, TraceHeaders.NONE, 0, refusal, null);
     }
 
     /// {@return this append as a refused one; unchanged if it is refused already}

@@ -139,9 +139,7 @@ public final class NewEventWatcher {
     }
 
     private void onPublished(Partition partition) {
-        if (isNeeded()
-                && changed.add(partition.id())
-                && isScheduled.compareAndSet(false, true)) {
+        if (isNeeded() && changed.add(partition.id()) && isScheduled.compareAndSet(false, true)) {
             timer.schedule(Duration.ZERO, this::scanChanged);
         }
     }

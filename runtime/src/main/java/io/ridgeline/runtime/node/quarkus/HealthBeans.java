@@ -1,16 +1,16 @@
 package io.ridgeline.runtime.node.quarkus;
 
-import jakarta.interceptor.Interceptor;
-import jakarta.enterprise.event.Observes;
-import jakarta.annotation.Priority;
-import io.quarkus.runtime.StartupEvent;
-import io.quarkus.grpc.runtime.health.GrpcHealthStorage;
 import grpc.health.v1.HealthOuterClass.HealthCheckResponse.ServingStatus;
+import io.quarkus.grpc.runtime.health.GrpcHealthStorage;
+import io.quarkus.runtime.StartupEvent;
 import io.ridgeline.runtime.node.service.NodeAssembly;
 import io.ridgeline.runtime.node.service.NodeHealth;
 import io.smallrye.health.api.Wellness;
+import jakarta.annotation.Priority;
+import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Singleton;
+import jakarta.interceptor.Interceptor;
 import org.eclipse.microprofile.health.HealthCheck;
 import org.eclipse.microprofile.health.Liveness;
 import org.eclipse.microprofile.health.Readiness;

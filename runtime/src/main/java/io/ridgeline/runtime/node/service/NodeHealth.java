@@ -1,15 +1,15 @@
 package io.ridgeline.runtime.node.service;
 
-import java.util.function.Consumer;
-import java.time.Duration;
 import io.ridgeline.api.v1.HealthFinding;
 import io.ridgeline.api.v1.NodeDetails;
 import io.ridgeline.runtime.monitoring.NodeMonitor;
 import io.ridgeline.runtime.node.Node;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.eclipse.microprofile.health.HealthCheckResponse;
 
 /// The health checks of a node. Orchestrators use the first three.

@@ -7,8 +7,8 @@ import io.ridgeline.spi.storage.Direction;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps a read that includes the notice of an erasure from returning its content. The notice is in
-/// the newest partition of a key, but the record of the erasure can be in an ancestor, whose replica
-/// here may lag. For one read, on one thread at a time.
+/// the newest partition of a key, but the record of the erasure can be in an ancestor, whose
+/// replica here may lag. For one read, on one thread at a time.
 public final class AncestorErasures {
     private final CallReadIndexes readIndexes;
     private final long deadlineNanos;

@@ -57,6 +57,7 @@ public final class FakeReplica implements LogReader {
 
     public final Partition partition = QuietLoop.withLog(PARTITION, this);
     Runnable duringNextRead = () -> {};
+
     /// The number of entries that a forward query returns.
     public int pageEntries = 1;
 

@@ -245,6 +245,7 @@ public final class RealDisk implements Disk {
 
     private static final class RealFile implements DiskFile {
         private static final int FILL_BYTES = 64 << 10;
+
         /// A copy-on-write file system may report this much free space, and yet refuse a write.
         private static final int UNUSABLE_BYTES_MAX = 4 << 20;
 
@@ -340,7 +341,8 @@ public final class RealDisk implements Disk {
         /// for the condition itself: the free space is smaller than the write; or the file cannot
         /// grow, because of a quota, but can still be overwritten.
         private boolean isFull(long offset, int bytes) {
-            if (path.toFile().getUsableSpace() < (long) bytes + (isCopyOnWrite ? UNUSABLE_BYTES_MAX : 0)) {
+            if (path.toFile().getUsableSpace()
+                    < (long) bytes + (isCopyOnWrite ? UNUSABLE_BYTES_MAX : 0)) {
                 return true;
             }
             try {

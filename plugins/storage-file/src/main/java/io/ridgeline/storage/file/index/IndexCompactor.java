@@ -126,7 +126,8 @@ public final class IndexCompactor implements AutoCloseable {
     /// thread may ask}
     public long erasureBytes() {
         long flushed = flushBytes();
-        return flushed + index.runs().stream().mapToLong(SortedRun::fileBytes).reduce(flushed, Math::max);
+        return flushed
+                + index.runs().stream().mapToLong(SortedRun::fileBytes).reduce(flushed, Math::max);
     }
 
     private static long fileBytes(List<SortedRun> runs) {

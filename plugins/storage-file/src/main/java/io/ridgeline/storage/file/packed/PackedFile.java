@@ -82,8 +82,8 @@ public final class PackedFile {
                 && (start.getLong(2 * Long.BYTES) == salt || start.getLong(Long.BYTES) == salt);
     }
 
-    /// Like [#open(DiskFile, long)], but does not take a file that cannot be read at the moment for one that is
-    /// not packed.
+    /// Like [#open(DiskFile, long)], but does not take a file that cannot be read at the moment for
+    /// one that is not packed.
     ///
     /// @throws IOException if no copy is intact, and one could not be read
     public static @Nullable PackedFile openOrThrow(DiskFile file, long salt) throws IOException {
