@@ -23,7 +23,7 @@ public final class ProtocolViolation extends RuntimeException {
     }
 
     /// {@return whether the coordinator lacks entries that are confirmed here} Its quorum has then
-    /// counted a replica that had forgotten them, such as an old copy of a volume (H18).
+    /// counted a replica that had forgotten them, such as an old copy of a volume (H20).
     public boolean isDivergence() {
         return isDivergence;
     }

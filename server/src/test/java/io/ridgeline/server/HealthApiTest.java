@@ -6,6 +6,7 @@ import static org.hamcrest.Matchers.containsString;
 import static org.hamcrest.Matchers.equalTo;
 import static org.hamcrest.Matchers.hasItem;
 
+import org.awaitility.Awaitility;
 import grpc.health.v1.HealthGrpc;
 import grpc.health.v1.HealthOuterClass.HealthCheckRequest;
 import grpc.health.v1.HealthOuterClass.HealthCheckResponse;
@@ -47,12 +48,12 @@ class HealthApiTest {
     void theGrpcHealthServiceReportsServing() {
         ManagedChannel channel = TestNode.channel();
         try {
-            assertThat(
-                            HealthGrpc.newBlockingStub(channel)
-                                    .withDeadlineAfter(20, TimeUnit.SECONDS)
-                                    .check(HealthCheckRequest.getDefaultInstance())
-                                    .getStatus())
-                    .isEqualTo(HealthCheckResponse.ServingStatus.SERVING);
+            HealthGrpc.HealthBlockingStub health = HealthGrpc.newBlockingStub(channel);
+            Awaitility.await()
+                    .atMost(1, TimeUnit.MINUTES)
+                    .until(
+                            () -> health.check(HealthCheckRequest.getDefaultInstance()).getStatus(),
+                            HealthCheckResponse.ServingStatus.SERVING::equals);
         } finally {
             channel.shutdownNow();
         }

@@ -1,5 +1,6 @@
 package io.ridgeline.cli.backup;
 
+import java.util.HashSet;
 import io.ridgeline.api.forms.ReservedNames;
 import io.ridgeline.api.v1.EventFile;
 import io.ridgeline.api.v1.StoredTransaction;
@@ -36,6 +37,10 @@ public final class RestoreGaps {
     private @Nullable SavedTrims trimsOfBackup;
 
     private final Map<TransactionTag, Parts> open = new LinkedHashMap<>();
+
+    /// The open transactions whose parts the saved cluster has all got from a restore.
+    private final Set<TransactionTag> inherited = new HashSet<>();
+
     private final Set<Part> withoutContent = new LinkedHashSet<>();
     private final Map<Place, EventKey> erasedLater = new LinkedHashMap<>();
     private boolean hasErased;
@@ -74,6 +79,7 @@ public final class RestoreGaps {
             gaps.noteLateParts();
         }
         gaps.examineWithoutContent();
+        gaps.acceptInherited();
         return gaps;
     }
 
@@ -109,7 +115,7 @@ public final class RestoreGaps {
             return;
         }
         Optional<TransactionTag> tag = LateParts.tagOf(transaction);
-        tag.ifPresent(each -> notePart(each, transaction));
+        tag.ifPresent(each -> notePart(each, part.partition(), transaction));
         for (Events event = transaction.events(); event.next(); ) {
             if (event.isPurged() || event.isErased()) {
                 withoutContent.add(part);
@@ -124,12 +130,18 @@ public final class RestoreGaps {
         }
     }
 
-    private void notePart(TransactionTag tag, Transaction part) {
+    private void notePart(TransactionTag tag, int partition, Transaction part) {
+        if (part.lastSequence() > plan.backup().lastRestoredSequence(partition)) {
+            inherited.remove(tag);
+        } else if (!open.containsKey(tag)) {
+            inherited.add(tag);
+        }
         Parts parts =
                 open.computeIfAbsent(tag, _ -> new Parts(createdMicros(part), new ArrayList<>(2)));
         parts.keys().addAll(keys(part));
         if (parts.keys().size() >= tag.events()) {
             open.remove(tag);
+            inherited.remove(tag);
         }
     }
 
@@ -196,6 +208,18 @@ public final class RestoreGaps {
                 .removeIf(each ->
                         each.getValue().keys().isEmpty()
                                 || each.getValue().keys().size() >= each.getKey().events());
+    }
+
+    /// Drops the transactions that an earlier restore has cut, with the consent of its operator.
+    private void acceptInherited() {
+        if (!plan.hasAllInheritedEvents()) {
+            // This plan may be the one that cuts them.
+            return;
+        }
+        for (TransactionTag tag : inherited) {
+            Parts parts = open.remove(tag);
+            lostEarlier += parts == null ? 0 : tag.events() - parts.keys().size();
+        }
     }
 
     private void notePurged(int partition, StoredTransaction stored) {

@@ -109,6 +109,13 @@ public final class RestorePlan {
         return trims;
     }
 
+    /// {@return whether it includes all events that the saved cluster got from a restore}
+    boolean hasAllInheritedEvents() {
+        return backup.points().stream()
+                .map(BackupPoint::getPartition)
+                .allMatch(each -> lastSequences.getOrDefault(each, -1L) >= backup.lastRestoredSequence(each));
+    }
+
     /// {@return the erasures to apply, which include those after the end of the plan}
     FolderErasures erasures() {
         return chain.erasures();

@@ -11,6 +11,8 @@ import java.util.concurrent.ConcurrentHashMap;
 /// The trims among some saved transactions. A purged event has no content, so a restore is whole
 /// only if it also has the trim that deletes the event. Thread-safe.
 final class SavedTrims {
+    private static final String PARKED_ERRORS = "$groups/errors";
+
     private final Map<StreamKey, Long> firstVersions = new ConcurrentHashMap<>();
 
     /// Notes a transaction, if it is a trim.
@@ -27,9 +29,11 @@ final class SavedTrims {
                 && isNeeded(transaction.streams().get(event.streamPlace()), event.version());
     }
 
-    /// {@return whether readers need an event despite these trims} Snapshots are only a cache.
+    /// {@return whether readers need an event despite these trims} Snapshots are only a cache,
+    /// and the errors of parked events only explain them.
     boolean isNeeded(StreamKey stream, long version) {
         return version >= firstVersions.getOrDefault(stream, 0L)
-                && !stream.stream().startsWith(ReservedNames.SNAPSHOT_PREFIX);
+                && !stream.stream().startsWith(ReservedNames.SNAPSHOT_PREFIX)
+                && !stream.stream().equals(PARKED_ERRORS);
     }
 }

@@ -11,7 +11,7 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.UUID;
 
-/// Makes a replica safe whose data is an old copy, such as a snapshot of its volume (H18). The copy
+/// Makes a replica safe whose data is an old copy, such as a snapshot of its volume (H20). The copy
 /// lacks the entries and promises since it was taken, and cannot tell that by itself.
 ///
 /// Its storage must have been opened for repair. The changes are durable after the next sync.

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Nodes that start from an old copy of their data, with and without `--restored-copy` (H18).
+/// Nodes that start from an old copy of their data, with and without `--restored-copy` (H20).
 @Tag("ci")
 class CopiedVolumeIT {
     private static final Duration PATIENCE = Duration.ofMinutes(2);

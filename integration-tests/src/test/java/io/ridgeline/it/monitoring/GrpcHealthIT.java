@@ -1,5 +1,6 @@
 package io.ridgeline.it.monitoring;
 
+import io.restassured.RestAssured;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.ridgeline.it.process.LocalCluster;
 import io.ridgeline.it.process.Processes;
@@ -25,6 +26,9 @@ class GrpcHealthIT {
             cluster.pause(2);
             cluster.pause(3);
             await(cluster, ServingStatus.NOT_SERVING);
+            // Orchestrators keep the node, which can still serve local reads.
+            int port = cluster.node(1).managementPort();
+            RestAssured.get("http://127.0.0.1:" + port + "/q/health/ready").then().statusCode(200);
             cluster.resume(2);
             cluster.resume(3);
             await(cluster, ServingStatus.SERVING);

@@ -318,6 +318,12 @@ class CompletenessIT {
         assertThat(accepted.err()).contains(half);
         assertTally(atTarget("transaction", "check"), 1, 0, half);
         assertThat(atSource("transaction", "check").exit()).isZero();
+
+        // The consent is needed only once.
+        String later = folder.resolve("later-backups").toString();
+        assertThat(atTarget("backup", "create", later).exit()).isZero();
+        Outcome verified = CommandTree.run("backup", "verify", later, "--json");
+        assertThat(verified.exit()).as("%s", verified).isZero();
     }
 
     /// {@return the file with the events of `sensor`, under another name}

@@ -198,9 +198,7 @@ record AppendRouter(NodeContext context, RemoteNodes remoteNodes, AdmissionContr
                 return new PendingAppend(append.bytes(), OTHER_SHARD);
             }
             if (partition.loop().isBlockedByFullDisk()) {
-                AppendResult full = new AppendResult.StorageFull(partition.id());
-                return new PendingAppend(
-                        append.bytes(), AppendRefusals.of(full, context.addresses()));
+                return new PendingAppend(append.bytes(), blockedByFullDisk(partition));
             }
             if (!admission.tryAcquire(append.bytes())) {
                 return new PendingAppend(append.bytes(), overloaded(partition.id()));
@@ -277,6 +275,14 @@ record AppendRouter(NodeContext context, RemoteNodes remoteNodes, AdmissionContr
         private static long earlier(long nanos, long otherNanos) {
             return nanos - otherNanos < 0 ? nanos : otherNanos;
         }
+    }
+
+    /// The shard cannot even forward. If other nodes have the partition, the caller tries those.
+    private Refusal blockedByFullDisk(Partition partition) {
+        if (partition.replicas().equals(List.of(context.self()))) {
+            return AppendRefusals.of(new AppendResult.StorageFull(partition.id()), context.addresses());
+        }
+        return Refusal.of(ErrorCode.NOT_READY, "the disk of this node's database is full; use another node, or free some space");
     }
 
     static Refusal overloaded(PartitionId partition) {

@@ -221,6 +221,7 @@ final class SegmentCompactor implements AutoCloseable {
         }
         if (best == null) {
             checkedEnd = end;
+            lacksSpace &= hasDroppedEntries();
         } else {
             boolean packs = mayPack && packAfter != null && !irregular.contains(best.number());
             begin(best, size(best), packs || size(best).isPacked());

@@ -1,5 +1,6 @@
 package io.ridgeline.runtime.node.quarkus;
 
+import org.eclipse.microprofile.health.HealthCheckResponse;
 import grpc.health.v1.HealthOuterClass.HealthCheckResponse.ServingStatus;
 import io.quarkus.grpc.runtime.health.GrpcHealthStorage;
 import io.quarkus.runtime.StartupEvent;
@@ -52,6 +53,14 @@ final class HealthBeans {
     @Readiness
     HealthCheck ready() {
         return health::ready;
+    }
+
+    /// Programs may expect this name. A node whose gRPC server does not listen does not start.
+    @Produces
+    @Singleton
+    @Readiness
+    HealthCheck grpcServer() {
+        return () -> HealthCheckResponse.up("gRPC Server");
     }
 
     @Produces
