@@ -92,7 +92,8 @@ class ScriptOptionsIT {
 
     /// {@return the options that a command passes to Java, which is a script here}
     private List<String> options(Command command) throws IOException {
-        Path jdk = Files.createDirectories(folder.resolve("jdk/bin")).getParent();
+        Path jdk = folder.resolve("jdk");
+        Files.createDirectories(jdk.resolve("bin"));
         Files.writeString(jdk.resolve("release"), "JAVA_VERSION=\"25.0.3\"\n");
         Path java =
                 Files.writeString(jdk.resolve("bin/java"), "#!/bin/sh\nprintf '%s\\n' \"$@\"\n");
