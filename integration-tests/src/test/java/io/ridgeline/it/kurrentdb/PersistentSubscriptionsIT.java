@@ -17,6 +17,9 @@ import io.kurrent.dbclient.ResolvedEvent;
 import io.kurrent.dbclient.SubscribePersistentSubscriptionOptions;
 import io.kurrent.dbclient.SubscriptionFilter;
 import io.kurrent.dbclient.UpdatePersistentSubscriptionToStreamOptions;
+import io.kurrent.dbclient.proto.persistentsubscriptions.Persistent.SubscriptionInfo;
+import io.ridgeline.api.v1.ConsumerGroupsGrpc;
+import io.ridgeline.api.v1.CreateGroupRequest;
 import io.ridgeline.client.EventData;
 import io.ridgeline.client.GroupMember;
 import io.ridgeline.client.GroupStart;
@@ -28,6 +31,7 @@ import io.ridgeline.it.process.Cli;
 import io.ridgeline.it.process.Node;
 import io.ridgeline.it.process.TestEnvironment;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -196,14 +200,53 @@ class PersistentSubscriptionsIT {
     }
 
     @Test
-    void aStartBeyondTheEndOfACategoryIsRefused() {
+    void aStartBeyondTheEndOfACategoryHoldsUntilAReset() {
         append("far-1");
-        var options = CreatePersistentSubscriptionToStreamOptions.get();
-        kurrent.createToStream("$ce-far", "next", options.startFrom(1)).join();
+        var options = CreatePersistentSubscriptionToStreamOptions.get().resolveLinkTos();
+        kurrent.createToStream("$ce-far", "far", options.startFrom(2)).join();
+        append("far-1", "far-1");
 
-        assertThatThrownBy(
-                        () -> kurrent.createToStream("$ce-far", "g", options.startFrom(2)).join())
-                .hasMessageContainingAll("INVALID_ARGUMENT", "the next revision of $ce-far is 1");
+        assertStartsAtTwoUntilAReset("$ce-far", "far", "far-1");
+    }
+
+    /// Release 0.4 stores such a start only among the settings in the label.
+    @Test
+    void soDoesOneBeyondTheEndOfAStreamThatTheGroupDoesNotHave() {
+        SubscriptionInfo settings =
+                SubscriptionInfo.newBuilder()
+                        .setEventSource("old")
+                        .setGroupName("old")
+                        .setStartFrom("2")
+                        .setNamedConsumerStrategy("RoundRobin")
+                        .build();
+        CreateGroupRequest.Builder create = CreateGroupRequest.newBuilder().setGroup("old--old");
+        create.getDefinitionBuilder()
+                .setStream("old")
+                .putLabels("kurrentdb", Base64.getEncoder().encodeToString(settings.toByteArray()));
+        var _ = ConsumerGroupsGrpc.newBlockingStub(node.channel()).createGroup(create.build());
+        append("old", "old", "old");
+
+        assertStartsAtTwoUntilAReset("old", "old", "old");
+    }
+
+    private void assertStartsAtTwoUntilAReset(String source, String name, String stream) {
+        String group =
+                client.groups().list().stream()
+                        .map(GroupStatus::name)
+                        .filter(each -> each.startsWith(name + "--"))
+                        .findFirst()
+                        .orElseThrow();
+        PersistentSubscription subscription =
+                kurrent.subscribeToStream(source, name, acknowledging()).join();
+        awaitAll(group);
+        assertThat(seen).containsExactly(stream + "@2/0");
+        seen.clear();
+
+        client.groups().reset(group, GroupStart.START, false);
+        awaitAll(group);
+        subscription.stop();
+
+        assertThat(seen).containsExactly(stream + "@0/0", stream + "@1/0", stream + "@2/0");
     }
 
     @Test

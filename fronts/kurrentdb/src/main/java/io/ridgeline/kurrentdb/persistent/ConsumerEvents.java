@@ -45,7 +45,7 @@ final class ConsumerEvents {
     }
 
     /// {@return the revision of an event in the stream of the subscription}
-    private long revisionOf(RecordedEvent event) {
+    long revisionOf(RecordedEvent event) {
         return revisions.getOrDefault(event.getOrdinal(), event.getVersion());
     }
 

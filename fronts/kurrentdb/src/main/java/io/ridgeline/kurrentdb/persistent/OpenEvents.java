@@ -48,6 +48,7 @@ final class OpenEvents implements Unanswered {
 
     private final int attempts;
     private final OpenIds ids;
+    private final Predicate<RecordedEvent> isBeforeStart;
 
     /// The events that the consumer has got, and whose verdict the group has not, by ordinal.
     private final Map<Long, Sent> sent = new LinkedHashMap<>();
@@ -64,9 +65,11 @@ final class OpenEvents implements Unanswered {
     private long openedAtNanos;
 
     /// @param attempts the number of failures after which the group parks a stream
-    OpenEvents(int attempts, OpenIds ids) {
+    /// @param isBeforeStart selects events that count as handled
+    OpenEvents(int attempts, OpenIds ids, Predicate<RecordedEvent> isBeforeStart) {
         this.attempts = attempts;
         this.ids = ids;
+        this.isBeforeStart = isBeforeStart;
     }
 
     @Override
@@ -82,7 +85,10 @@ final class OpenEvents implements Unanswered {
         List<RecordedEvent> unsent = new ArrayList<>();
         for (RecordedEvent event : batch.getEventsList()) {
             Sent known = sent.get(event.getOrdinal());
-            if (known == null && !ids.reserve(event.getId(), event.getOrdinal())) {
+            if (known == null && isBeforeStart.test(event)) {
+                known = new Sent(event);
+                known.verdict = Verdict.HANDLED;
+            } else if (known == null && !ids.reserve(event.getId(), event.getOrdinal())) {
                 awaitedId = open.isEmpty() ? event.getId() : null;
                 break;
             }

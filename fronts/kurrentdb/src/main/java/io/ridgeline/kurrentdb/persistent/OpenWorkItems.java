@@ -9,6 +9,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.SequencedSet;
+import java.util.function.Predicate;
 
 /// The open events of a consumer of a work queue. Each is a batch of its own, so its verdict is an
 /// answer at once.
@@ -18,6 +19,7 @@ final class OpenWorkItems implements Unanswered {
             ByteString id, long batch, long generation, long sentAtNanos, boolean isFirst) {}
 
     private final OpenIds ids;
+    private final Predicate<RecordedEvent> isBeforeStart;
 
     /// The oldest first.
     private final SequencedSet<Item> open = new LinkedHashSet<>();
@@ -29,8 +31,10 @@ final class OpenWorkItems implements Unanswered {
     private final List<ConsumeRequest.Ack> answers = new ArrayList<>();
     private long lastOrdinal = Long.MAX_VALUE;
 
-    OpenWorkItems(OpenIds ids) {
+    /// @param isBeforeStart selects events that count as handled
+    OpenWorkItems(OpenIds ids, Predicate<RecordedEvent> isBeforeStart) {
         this.ids = ids;
+        this.isBeforeStart = isBeforeStart;
     }
 
     @Override
@@ -43,7 +47,10 @@ final class OpenWorkItems implements Unanswered {
                         batch.getGeneration(),
                         nowNanos,
                         event.getOrdinal() < lastOrdinal);
-        if (!ids.reserve(item.id, event.getOrdinal())) {
+        if (isBeforeStart.test(event)) {
+            answer(item, Verdict.HANDLED, "");
+            return List.of();
+        } else if (!ids.reserve(item.id, event.getOrdinal())) {
             waiting.add(item);
             return List.of();
         }

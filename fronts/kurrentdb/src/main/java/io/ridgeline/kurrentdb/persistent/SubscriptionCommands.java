@@ -122,21 +122,9 @@ public final class SubscriptionCommands {
         if (first == END) {
             return create.setStart(atEnd());
         } else if (links != null) {
-            return create.setStart(atLink(name, links, first));
+            return create.setStart(after(LinkCursor.at(call, links, first).passedOrdinal()));
         }
         return first == 0 ? create : startingAt(first, name.stream(), create);
-    }
-
-    /// Only this front counts links, so a group cannot wait for one that does not exist yet.
-    private GroupStart atLink(SubscriptionName name, LinkStream links, long revision) {
-        LinkCursor cursor = LinkCursor.at(call, links, revision);
-        if (cursor.next() < revision) {
-            throw RefusedException.invalid(
-                    "revision",
-                    "is %s, but the next revision of %s is %s; revisions of another store do not carry over, so start at one that exists, or at the end"
-                            .formatted(revision, name.stream(), cursor.next()));
-        }
-        return after(cursor.passedOrdinal());
     }
 
     private CreateGroupRequest.Builder startingAt(

@@ -22,6 +22,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Serves `Read`: makes a consumer a member of the subscription's group, and sends the heartbeats
@@ -51,6 +52,9 @@ public final class SubscriptionConsumer {
     /// of both.
     private final BlockingQueue<Runnable> inputs = new LinkedBlockingQueue<>();
 
+    /// Events below this revision count as handled.
+    private long firstRevision;
+
     private long heartbeatAtNanos;
 
     /// The number of timeouts since the consumer's last message. Those of one buffer count once.
@@ -68,18 +72,21 @@ public final class SubscriptionConsumer {
             FrontCall call,
             ReadReq.Options options,
             SubscriptionSettings settings,
-            boolean isWorkQueue) {
-        this.isWorkQueue = isWorkQueue;
+            GroupStatus group) {
         this.call = call;
         this.options = options;
         this.settings = settings;
+        isWorkQueue = SubscriptionSettings.isWorkQueue(group);
+        firstRevision = settings.firstRevision(group.getDefinition());
         messages = new ConsumerEvents(call, settings, options.getUuidOption().hasString());
         OpenIds ids =
                 new OpenIds(Math.max(timeoutNanos(), LATE_ANSWER_NANOS_MIN), System::nanoTime);
+        Predicate<RecordedEvent> isBeforeStart = each -> messages.revisionOf(each) < firstRevision;
+        int attempts = settings.info().getMaxRetryCount() + 1;
         events =
                 isWorkQueue
-                        ? new OpenWorkItems(ids)
-                        : new OpenEvents(settings.info().getMaxRetryCount() + 1, ids);
+                        ? new OpenWorkItems(ids, isBeforeStart)
+                        : new OpenEvents(attempts, ids, isBeforeStart);
         member = call.store().store().consume(new GroupListener());
     }
 
@@ -95,8 +102,7 @@ public final class SubscriptionConsumer {
         if (consumersMax > 0 && group.getMemberCount() >= consumersMax) {
             throw name.full();
         }
-        new SubscriptionConsumer(call, options, settings, SubscriptionSettings.isWorkQueue(group))
-                .run(group.getName());
+        new SubscriptionConsumer(call, options, settings, group).run(group.getName());
     }
 
     private void run(String group) {
@@ -251,6 +257,10 @@ public final class SubscriptionConsumer {
             confirm();
         }
         if (response.hasBatch()) {
+            if (response.getBatch().getReplayUntilOrdinal() >= 0) {
+                // The group was reset, which replaces the start.
+                firstRevision = 0;
+            }
             messages.prepare(response.getBatch().getEventsList(), this::sendHeartbeatIfDue);
             // No heartbeat is sent meanwhile, so the group replaces a consumer that does not read.
             call.awaitReady();

@@ -165,6 +165,16 @@ record SubscriptionSettings(SubscriptionInfo info) {
         };
     }
 
+    /// {@return the lowest revision to send, until the group is reset; 0 if its origin has that}
+    ///
+    /// It matters only for a start beyond the end: of a category or type, whose links only this
+    /// front counts, or of a stream in a subscription that release 0.4 has created.
+    long firstRevision(GroupDefinition group) {
+        String start = info.getStartFrom();
+        boolean isInOrigin = group.containsLabels(GroupSelection.FIRST_VERSION_LABEL);
+        return !isInOrigin && start.matches("[0-9]{1,18}") ? Long.parseLong(start) : 0;
+    }
+
     /// {@return a request that gives a group these settings} As in KurrentDB, retries follow at
     /// once, and parked events stop no others.
     ///

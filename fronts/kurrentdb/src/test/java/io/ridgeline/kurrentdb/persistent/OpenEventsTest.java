@@ -15,7 +15,8 @@ class OpenEventsTest {
     private static final long GRACE = 100;
 
     private long now;
-    private final OpenEvents events = new OpenEvents(3, new OpenIds(GRACE, () -> now));
+    private final OpenEvents events =
+            new OpenEvents(3, new OpenIds(GRACE, () -> now), event -> event.getOrdinal() == 0);
     private long generation = 1;
 
     /// {@return the events that the consumer gets}
@@ -123,6 +124,13 @@ class OpenEventsTest {
         settle(Verdict.HANDLED, "a1", "a3");
         assertThat(events.answer())
                 .isEqualTo(ConsumeRequest.Ack.newBuilder().setGeneration(1).setHandled(1).build());
+    }
+
+    @Test
+    void anEventBeforeTheStartIsHandledAndReservesNoId() {
+        assertThat(open(1, "a0=x", "b1=x")).containsExactly("x");
+        settle(Verdict.HANDLED, "x");
+        assertThat(answer()).isEqualTo("2");
     }
 
     @Test

@@ -14,7 +14,8 @@ class OpenWorkItemsTest {
     private static final long GRACE = 100;
 
     private long now;
-    private final OpenWorkItems items = new OpenWorkItems(new OpenIds(GRACE, () -> now));
+    private final OpenWorkItems items =
+            new OpenWorkItems(new OpenIds(GRACE, () -> now), event -> event.getVersion() == 0);
 
     /// Opens an event whose batch, version and time are one number.
     private List<RecordedEvent> open(int number, String id) {
@@ -36,6 +37,13 @@ class OpenWorkItemsTest {
 
     private List<Long> answered() {
         return items.takeAnswers().stream().map(ConsumeRequest.Ack::getBatch).toList();
+    }
+
+    @Test
+    void anEventBeforeTheStartIsAnsweredWithoutTheConsumer() {
+        assertThat(open(0, "a")).isEmpty();
+        assertThat(answered()).containsExactly(0L);
+        assertThat(open(1, "a")).hasSize(1);
     }
 
     @Test
