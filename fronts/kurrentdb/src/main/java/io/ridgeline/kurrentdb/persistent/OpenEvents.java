@@ -6,6 +6,7 @@ import io.ridgeline.api.v1.ConsumeResponse;
 import io.ridgeline.api.v1.RecordedEvent;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -56,6 +57,10 @@ final class OpenEvents implements Unanswered {
     /// The events of the open batch, up to a failure that is already known.
     private final SequencedMap<Long, Sent> open = new LinkedHashMap<>();
 
+    /// The ordinals of those sent events that the consumer wants retried, until their id is sent
+    /// again. A second answer with that id can only mean the same delivery.
+    private final Map<ByteString, Long> nacked = new HashMap<>();
+
     /// Set if no event of the batch could be sent, since this id of its first one is reserved.
     private @Nullable ByteString awaitedId;
 
@@ -96,6 +101,7 @@ final class OpenEvents implements Unanswered {
             sent.put(event.getOrdinal(), each);
             open.put(event.getOrdinal(), each);
             if (known == null) {
+                nacked.remove(each.id);
                 unsent.add(event);
             } else if (each.hasFailed()) {
                 break;
@@ -107,11 +113,14 @@ final class OpenEvents implements Unanswered {
     /// The verdict replaces a retry, which may be that of a timeout.
     @Override
     public void settle(ByteString id, Verdict verdict, String reason) {
-        OptionalLong ordinal = ids.onAnswered(id);
-        Sent found = ordinal.isPresent() ? sent.get(ordinal.getAsLong()) : null;
+        long ordinal = ids.onAnswered(id).orElse(nacked.getOrDefault(id, -1L));
+        Sent found = sent.get(ordinal);
         if (found != null && (found.verdict == null || found.verdict == Verdict.RETRY)) {
             found.verdict = verdict;
             found.reason = reason;
+            if (verdict == Verdict.RETRY) {
+                nacked.put(id, ordinal);
+            }
         }
     }
 
@@ -190,6 +199,7 @@ final class OpenEvents implements Unanswered {
             }
             ack.setHandled(ack.getHandled() + 1);
         }
+        nacked.values().retainAll(sent.keySet());
         open.clear();
         awaitedId = null;
         return ack.build();

@@ -134,6 +134,29 @@ class OpenEventsTest {
     }
 
     @Test
+    void anAckReplacesTheNackOfTheSameDelivery() {
+        open(1, "a1", "a2");
+        settle(Verdict.RETRY, "a1");
+        settle(Verdict.HANDLED, "a1", "a2");
+        assertThat(answer()).isEqualTo("2");
+    }
+
+    @Test
+    void butNotOnceAnotherEventWithItsIdWasSent() {
+        open(1, "a1", "b2=x");
+        settle(Verdict.RETRY, "x");
+        settle(Verdict.PARK, "a1");
+        answer();
+        open(1, "c3=x");
+        settle(Verdict.HANDLED, "x", "x");
+        assertThat(answer()).isEqualTo("1");
+
+        open(1, "b2=x");
+
+        assertThat(answer()).isEqualTo("0 why");
+    }
+
+    @Test
     void aBatchEndsBeforeASecondEventWithAnOpenId() {
         assertThat(open(1, "a1=x", "b2", "c3=x", "d4")).containsExactly("x", "b2");
         settle(Verdict.HANDLED, "x", "b2");
