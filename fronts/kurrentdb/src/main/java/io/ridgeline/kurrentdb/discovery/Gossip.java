@@ -88,7 +88,8 @@ public final class Gossip {
 
     /// Chooses the address of the node that is asked. The one in the request works through port
     /// mappings and tunnels, which the node cannot know. But a proxy may have replaced it with that
-    /// of its upstream, so a configured address wins over one with the node's own port.
+    /// of its upstream, so a configured address wins over one with the node's own port. A
+    /// loopback address wins only over another, since a client in a container cannot reach it.
     ///
     /// @param configured `ridgeline.advertise`; empty if it is not set
     /// @return null if neither is complete
@@ -98,8 +99,10 @@ public final class Gossip {
         if (used == null || advertised == null) {
             return used == null ? advertised : used;
         }
-        boolean isTunnel = advertised.getPort() == ownPort && LOOPBACK.contains(used.getAddress());
-        return used.getPort() != ownPort || isTunnel ? used : advertised;
+        boolean isLocal = LOOPBACK.contains(used.getAddress());
+        boolean isTunnel = isLocal && advertised.getPort() == ownPort;
+        boolean isOutOfReach = !isLocal && LOOPBACK.contains(advertised.getAddress());
+        return used.getPort() != ownPort || isTunnel || isOutOfReach ? used : advertised;
     }
 
     /// {@return the leader; null if this node has no way to write, but others may have}

@@ -13,6 +13,8 @@ class GossipTest {
         "localhost:8080, db1:8080,   localhost:8080",
         "127.0.0.1:8080, proxy:443,  proxy:443",
         "db1:8080,       proxy:8080, proxy:8080",
+        "n1:8080,        localhost:8081, n1:8080",
+        "127.0.0.1:8080, localhost:8082, localhost:8082",
         "upstream,       proxy:443,  proxy:443"
     })
     void aNodeNamesTheAddressThatWasUsedUnlessItMayBeAnUpstream(
