@@ -35,6 +35,9 @@ public final class LogMerge {
     /// The time that all idle partitions have closed.
     private long closed;
 
+    /// The size of the pages that [#refresh] has freed since the last delivery.
+    private long refreshedBytes;
+
     private long goal = -1;
     private long awaited = -1;
     private long reached;
@@ -78,7 +81,9 @@ public final class LogMerge {
     /// Delivers all events that may be delivered now.
     public Pause deliver() {
         poll();
-        long readBefore = progress.readBytes;
+        // Otherwise frequent refreshes would use up each call before it delivers much.
+        long readBefore = progress.readBytes + refreshedBytes;
+        refreshedBytes = 0;
         long keyMax = range.isForward() ? range.last() : -range.first();
         while (!ready.isEmpty() && ready.first().key() <= Math.min(keyMax, closed)) {
             if (progress.readBytes - readBefore > READ_BYTES_MAX) {
@@ -177,6 +182,13 @@ public final class LogMerge {
     public void evict() {
         ready.descending().forEach(MergeLane::evict);
         idle.forEach(MergeLane::evict);
+    }
+
+    /// Has all pages read again. Unlike after [#evict], they do not start small.
+    public void refresh() {
+        refreshedBytes += progress.heldBytes;
+        ready.descending().forEach(MergeLane::release);
+        idle.forEach(MergeLane::release);
     }
 
     /// {@return the size of the pages that were read ahead}

@@ -185,7 +185,8 @@ final class MergeLane {
         pageBytes = PAGE_BYTES_MIN;
     }
 
-    private void release() {
+    /// Frees the page, and keeps the size of the next one.
+    void release() {
         progress.heldBytes -= heldBytes;
         heldBytes = 0;
         page = new ArrayDeque<>(0);

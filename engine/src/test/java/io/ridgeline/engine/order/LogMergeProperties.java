@@ -35,7 +35,11 @@ class LogMergeProperties {
         while (true) {
             Pause pause = merge.deliver();
             if (random.nextInt(3) == 0) {
-                merge.evict();
+                if (random.nextBoolean()) {
+                    merge.evict();
+                } else {
+                    merge.refresh();
+                }
                 assertThat(merge.heldBytes()).isZero();
             }
             if (pause != Pause.YIELDED) {

@@ -6,6 +6,7 @@ import io.ridgeline.engine.order.MergeRange;
 import io.ridgeline.engine.order.MergeSource;
 import io.ridgeline.engine.order.MergeSources;
 import io.ridgeline.runtime.read.log.ConfirmedLog;
+import io.ridgeline.runtime.read.log.Removals;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.shard.PartitionTable;
 import io.ridgeline.runtime.time.ClosedTimeWaiters;
@@ -65,7 +66,12 @@ public final class PartitionMerge implements AutoCloseable {
     private long steppedAt = System.nanoTime();
 
     /// The count of removals before the oldest page was read.
-    private long removals;
+    private long removalCount;
+
+    /// Whether removals were counted at the start of the last step.
+    private boolean wereRemovalsCounted;
+
+    private boolean hasYielded;
 
     /// @param followsChildren whether the merge goes on with children that are not selected
     /// @param opener creates the source of a partition when its turn has come
@@ -156,11 +162,10 @@ public final class PartitionMerge implements AutoCloseable {
         ClosedTimeWaiters waiters = context.time().waiters();
         context.buffers().onResume(merge);
         long now = System.nanoTime();
-        long removed = context.removals().count();
-        if (removed != removals || now - steppedAt > PAGES_NANOS || waitedNanos() > PAGES_NANOS) {
+        if (now - steppedAt > PAGES_NANOS || waitedNanos() > PAGES_NANOS) {
             merge.evict();
         }
-        removals = removed;
+        refreshAfterRemovals();
         steppedAt = now;
         findLatestPlace();
         LogMerge.Pause pause = merge.deliver();
@@ -177,12 +182,26 @@ public final class PartitionMerge implements AutoCloseable {
         }
         if (merge.heldBytes() > 0) {
             context.buffers().onPause(merge);
-            // A reader that keeps up waits often, but only for the events of the last moment.
-            if (pause == LogMerge.Pause.YIELDED) {
-                context.removals().want();
-            }
         }
+        hasYielded = pause == LogMerge.Pause.YIELDED;
         return pause;
+    }
+
+    /// Only a reader that comes back for its pages has removals counted. A limited read may never
+    /// do so, and a reader that keeps up waits often, but only for the events of the last moment.
+    private void refreshAfterRemovals() {
+        Removals removals = context.removals();
+        boolean mayHaveMissedAny = false;
+        if (hasYielded && merge.heldBytes() > 0) {
+            mayHaveMissedAny = !wereRemovalsCounted || !removals.areWanted();
+            removals.want();
+        }
+        wereRemovalsCounted = removals.areWanted();
+        long count = removals.count();
+        if (mayHaveMissedAny || count != removalCount) {
+            merge.refresh();
+        }
+        removalCount = count;
     }
 
     private void onWaiting(ClosedTimeWaiters waiters) {

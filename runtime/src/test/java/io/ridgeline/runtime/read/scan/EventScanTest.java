@@ -46,6 +46,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Every kind of scan gives all its events or an error, if its replica is rebuilt or recovered
 /// between two pages. `ScanContractTest` of the server does the same for splits, trims and
@@ -173,8 +174,9 @@ class EventScanTest {
         assertThat(reads.subList(1, 3)).allMatch(count -> count <= 8);
     }
 
-    @Test
-    void aMergeReadsItsPageAgainAfterARemoval() {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aMergeReadsItsPageAgainAfterARemoval(boolean isCounted) {
         FakeReplica replica = new FakeReplica();
         replica.pageEntries = FakeReplica.EVENTS;
         List<Long> sequences = new ArrayList<>();
@@ -184,6 +186,9 @@ class EventScanTest {
                         new Start.At(0),
                         () -> EventFilter.of(Filter.getDefaultInstance()));
         Removals removals = new Removals();
+        if (isCounted) {
+            removals.want();
+        }
         try (EventScan scan =
                 begin(
                         replica,
@@ -193,7 +198,11 @@ class EventScanTest {
                         event -> !sequences.add(event.content().sequence()))) {
             scan.step(1);
             replica.firstVersion = 5;
-            removals.add(FakeReplica.STREAM);
+            if (isCounted) {
+                removals.add(FakeReplica.STREAM);
+            } else {
+                assertThat(removals.areWanted()).as("after a single step").isFalse();
+            }
             scan.step(1);
         }
 
