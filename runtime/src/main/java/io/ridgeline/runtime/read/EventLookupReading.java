@@ -58,7 +58,7 @@ public final class EventLookupReading implements Reading<GetEventResponse> {
             if (!readIndexes.areKnown()) {
                 return Step.WAIT;
             }
-        } while (!key.isEmpty() && ancestors.request(partitions.localPartitionsOfKey(key), null));
+        } while (!key.isEmpty() && ancestors.request(partitions.localPartitionsOfKey(key), key));
         StoredEvent found =
                 (key.isEmpty()
                                 ? findInAll(id)

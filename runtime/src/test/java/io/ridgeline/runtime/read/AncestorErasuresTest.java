@@ -38,7 +38,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /// Linearizable reads after a split, on a node whose replica of the parent never catches up. The
-/// child's storage has no index, so each of its events may be the notice of an erasure.
+/// child's storage knows only keys, so each of its events may be the notice of an erasure.
 class AncestorErasuresTest {
     private final Partition parent = new FakeReplica().partition;
     private final FakeReplica childLog = new FakeReplica();
@@ -82,11 +82,11 @@ class AncestorErasuresTest {
                 merges, indexes, CallAccess.UNLIMITED, System.nanoTime(), () -> {}, null);
     }
 
-    private PendingScan readOfKey(int eventsInChild) {
+    private PendingScan readOfKey(String key, int eventsInChild) {
         return new PendingScan(
                 ScanRequest.of(
                         ReadQueryRequest.newBuilder()
-                                .setPartitionKey("s")
+                                .setPartitionKey(key)
                                 .setConsistency(Consistency.LINEARIZABLE)
                                 .build()),
                 context(eventsInChild));
@@ -94,7 +94,7 @@ class AncestorErasuresTest {
 
     @Test
     void aReadOfAKeyWaitsForTheParent() {
-        assertThat(readOfKey(1).tryBegin(_ -> true)).isNull();
+        assertThat(readOfKey("s", 1).tryBegin(_ -> true)).isNull();
         assertThat(asked).containsExactly(child, parent);
     }
 
@@ -114,7 +114,13 @@ class AncestorErasuresTest {
 
     @Test
     void withoutANoticeTheParentIsNotAsked() {
-        assertThat(readOfKey(0).tryBegin(_ -> true)).isNotNull();
+        assertThat(readOfKey("s", 0).tryBegin(_ -> true)).isNotNull();
+        assertThat(asked).containsExactly(child);
+    }
+
+    @Test
+    void norForTheNoticeOfAnotherKey() {
+        assertThat(readOfKey("other", 1).tryBegin(_ -> true)).isNotNull();
         assertThat(asked).containsExactly(child);
     }
 

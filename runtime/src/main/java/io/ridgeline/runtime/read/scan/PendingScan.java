@@ -128,13 +128,13 @@ public final class PendingScan {
     /// {@return whether it has requested further read indexes}
     private boolean requestErasuresInAncestors(ScanPlan ready, ScanRequest.End end) {
         KeyPartitions ofKey = ready.ofKey();
-        return ofKey != null
-                && (end.isLinearizable() || end.visible().getPartitionsCount() > 0)
-                && ancestors.request(
-                        ofKey,
-                        request.source() instanceof Source.OfStream(StreamKey stream)
-                                ? stream
-                                : null);
+        if (ofKey == null || !(end.isLinearizable() || end.visible().getPartitionsCount() > 0)) {
+            return false;
+        } else if (request.source() instanceof Source.OfStream(StreamKey stream)) {
+            return ancestors.request(ofKey, stream);
+        }
+        return request.source() instanceof Source.OfKey source
+                && ancestors.request(ofKey, source.partitionKey());
     }
 
     private ScanPlan requestEnds(ScanPlan next, ScanRequest.End end) {

@@ -12,6 +12,7 @@ import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.EventLocation;
 import io.ridgeline.spi.storage.LogPosition;
 import io.ridgeline.spi.storage.LogReader;
+import io.ridgeline.spi.storage.Search;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -114,6 +115,13 @@ public final class FakeReplica implements LogReader {
     public List<Entry> stream(
             StreamKey stream, long version, Direction direction, long lastIndex, int bytesMax) {
         return transactions(version, direction, stream.equals(STREAM) ? lastIndex : 0, bytesMax);
+    }
+
+    @Override
+    public Search.Page search(Search search, long lastIndex, int bytesMax) {
+        return search.partitionKey().equals(STREAM.partitionKey())
+                ? LogReader.super.search(search, lastIndex, bytesMax)
+                : Search.Page.END;
     }
 
     @Override
