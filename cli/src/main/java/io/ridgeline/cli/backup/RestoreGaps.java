@@ -1,6 +1,5 @@
 package io.ridgeline.cli.backup;
 
-import java.util.HashSet;
 import io.ridgeline.api.forms.ReservedNames;
 import io.ridgeline.api.v1.EventFile;
 import io.ridgeline.api.v1.StoredTransaction;
@@ -12,6 +11,7 @@ import io.ridgeline.spi.event.Transaction;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -113,7 +113,8 @@ public final class RestorePlan {
     boolean hasAllInheritedEvents() {
         return backup.points().stream()
                 .map(BackupPoint::getPartition)
-                .allMatch(each -> lastSequences.getOrDefault(each, -1L) >= backup.lastRestoredSequence(each));
+                .allMatch(each ->
+                        lastSequences.getOrDefault(each, -1L) >= backup.lastRestoredSequence(each));
     }
 
     /// {@return the erasures to apply, which include those after the end of the plan}

@@ -29,8 +29,8 @@ final class SavedTrims {
                 && isNeeded(transaction.streams().get(event.streamPlace()), event.version());
     }
 
-    /// {@return whether readers need an event despite these trims} Snapshots are only a cache,
-    /// and the errors of parked events only explain them.
+    /// {@return whether readers need an event despite these trims} Snapshots are only a cache, and
+    /// the errors of parked events only explain them.
     boolean isNeeded(StreamKey stream, long version) {
         return version >= firstVersions.getOrDefault(stream, 0L)
                 && !stream.stream().startsWith(ReservedNames.SNAPSHOT_PREFIX)

@@ -1,7 +1,7 @@
 package io.ridgeline.it.monitoring;
 
-import io.restassured.RestAssured;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
+import io.restassured.RestAssured;
 import io.ridgeline.it.process.LocalCluster;
 import io.ridgeline.it.process.Processes;
 import java.nio.file.Path;

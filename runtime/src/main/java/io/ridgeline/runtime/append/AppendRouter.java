@@ -280,9 +280,12 @@ record AppendRouter(NodeContext context, RemoteNodes remoteNodes, AdmissionContr
     /// The shard cannot even forward. If other nodes have the partition, the caller tries those.
     private Refusal blockedByFullDisk(Partition partition) {
         if (partition.replicas().equals(List.of(context.self()))) {
-            return AppendRefusals.of(new AppendResult.StorageFull(partition.id()), context.addresses());
+            return AppendRefusals.of(
+                    new AppendResult.StorageFull(partition.id()), context.addresses());
         }
-        return Refusal.of(ErrorCode.NOT_READY, "the disk of this node's database is full; use another node, or free some space");
+        return Refusal.of(
+                ErrorCode.NOT_READY,
+                "the disk of this node's database is full; use another node, or free some space");
     }
 
     static Refusal overloaded(PartitionId partition) {

@@ -88,8 +88,8 @@ public final class Gossip {
 
     /// Chooses the address of the node that is asked. The one in the request works through port
     /// mappings and tunnels, which the node cannot know. But a proxy may have replaced it with that
-    /// of its upstream, so a configured address wins over one with the node's own port. A
-    /// loopback address wins only over another, since a client in a container cannot reach it.
+    /// of its upstream, so a configured address wins over one with the node's own port. A loopback
+    /// address wins only over another, since a client in a container cannot reach it.
     ///
     /// @param configured `ridgeline.advertise`; empty if it is not set
     /// @return null if neither is complete

@@ -51,9 +51,9 @@ final class Headroom {
                 Math.max(diskBytes / SMALL_DISK_SHARE, Math.min(copyBytes(), diskBytes / 2)));
     }
 
-    /// {@return the part of [#forSegments] that a follower leaves free, too} It is always
-    /// less, so that a follower can store what its coordinator accepts until that learns of the
-    /// lack. Otherwise, a trim would wait behind such an event.
+    /// {@return the part of [#forSegments] that a follower leaves free, too} It is always less, so
+    /// that a follower can store what its coordinator accepts until that learns of the lack.
+    /// Otherwise, a trim would wait behind such an event.
     long forSegmentsAtFollower() {
         return Math.min(forSegments() / 4 * 3, copyBytes() + SMALL_FILE_BYTES);
     }
