@@ -67,12 +67,16 @@ final class ScanStep {
         List<JsonFields> items = new ArrayList<>();
         int scanned = 0;
         long bytes = 0;
-        long startNanos = System.nanoTime();
+        long startNanos = 0;
         RecordedEvent last = null;
         JsonFields next = null;
         try (EventIterator events = read.iterator()) {
             while (next == null && events.hasNext()) {
                 RecordedEvent event = events.next();
+                if (last == null) {
+                    // On a busy node, opening the read could use up the time of every step.
+                    startNanos = System.nanoTime();
+                }
                 if (last != null
                         && (items.size() >= itemsMax
                                 || scanned >= EVENTS_MAX
