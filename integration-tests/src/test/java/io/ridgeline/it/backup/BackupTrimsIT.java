@@ -11,15 +11,14 @@ import io.ridgeline.client.EventData;
 import io.ridgeline.client.MissingEventsException;
 import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RidgelineClient;
-import io.ridgeline.client.SnapshotCodec;
 import io.ridgeline.client.Source;
+import io.ridgeline.it.events.TextCodec;
 import io.ridgeline.it.process.Cli;
 import io.ridgeline.it.process.Node;
 import io.ridgeline.it.process.TestEnvironment;
 import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.storage.postgres.TestDatabase;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -246,17 +245,5 @@ class BackupTrimsIT {
                         .build();
         stores.add(new Store(node, client, Cli.inThisJvm(folder, node.port())));
         return stores.getLast();
-    }
-
-    private static final class TextCodec implements SnapshotCodec<String> {
-        @Override
-        public byte[] encode(String state) {
-            return state.getBytes(StandardCharsets.UTF_8);
-        }
-
-        @Override
-        public String decode(byte[] bytes) {
-            return new String(bytes, StandardCharsets.UTF_8);
-        }
     }
 }

@@ -56,6 +56,8 @@ public final class NodeConfiguration {
                     "config property (\\S+) with the config value \"(.*?)\" threw an Exception"
                             + " whilst being converted (.*)",
                     Pattern.DOTALL);
+    private static final Pattern EMPTY =
+            Pattern.compile("config property (\\S+) is defined as the empty String");
 
     private final SortedMap<String, String> defaults = new TreeMap<>();
     private final SortedMap<String, Given> given = new TreeMap<>();
@@ -231,6 +233,11 @@ public final class NodeConfiguration {
     }
 
     private static ConfigurationException invalid(String problem, ConfigValidationException e) {
+        Matcher empty = EMPTY.matcher(problem);
+        if (empty.find()) {
+            return new ConfigurationException(
+                    empty.group(1), "", "a value; for the default, leave the key out", e);
+        }
         Matcher matcher = CONVERSION.matcher(problem);
         return matcher.find()
                 ? new ConfigurationException(

@@ -150,6 +150,15 @@ class NodeConfigurationTest {
                 .doesNotContain("/srv");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"ridgeline.data", "ridgeline.port", "ridgeline.http.enabled"})
+    void anEmptyValueIsRefusedWithItsKey(String key) {
+        assertThatThrownBy(() -> of(Map.of(key, ""), Map.of()))
+                .isInstanceOf(ConfigurationException.class)
+                .hasMessageStartingWith(key + " = \"\"")
+                .hasMessageNotContaining("SRCFG");
+    }
+
     @Test
     void aProviderReceivesOnlyItsOwnKeys() {
         NodeConfiguration configuration =
