@@ -182,7 +182,7 @@ class ValueFormsTest {
                     "append|bulk|read|streams|mixed|commands",
                     "shared|exclusive|by-event",
                     "none|stream|all",
-                    "s|ms|us|ns");
+                    "s|ms|us|ns|ticks|filetime");
 
     private static final String NATIVE =
             "{\"stream\":\"%s\",\"type\":\"T\",\"data\":\"ü\",\"timestamp\":\"%s\"}";
