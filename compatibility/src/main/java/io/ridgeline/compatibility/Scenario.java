@@ -370,6 +370,7 @@ final class Scenario {
     private void runStorage() throws IOException, InterruptedException {
         step("storage verify --config cluster/n1/ridgeline.properties").ignoring(".notes[]").run();
         run("storage repair --config cluster/n1/ridgeline.properties --dry-run --partitions 1");
+        run("storage repair --config cluster/n1/ridgeline.properties --dry-run --restored-copy");
     }
 
     private Json run(String line) throws IOException, InterruptedException {

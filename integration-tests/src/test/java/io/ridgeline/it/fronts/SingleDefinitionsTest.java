@@ -31,8 +31,8 @@ class SingleDefinitionsTest {
                     "\"\\$skipped\"", Set.of("HiddenEvents", "ReservedNames"),
                     "endsWith\\(\"\\*\"\\)", Set.of("Prefixes"),
                     "XDigit|\\{8\\}\\(", Set.of("Ids"),
-                    // Times have their home in Timestamps; this reads the column of Axon.
-                    "Instant\\.parse\\(", Set.of("AxonJdbcSource"),
+                    // Times have their home in Timestamps, which has its own pattern.
+                    "Instant\\.parse\\(", Set.of(),
                     // A rejoin must not wait for errors that only it can end.
                     "Set<ErrorCode>[^;]*CIRCUIT_OPEN", Set.of("UndoneErasures"));
 
@@ -40,6 +40,7 @@ class SingleDefinitionsTest {
     void eachIdiomAppearsOnlyAtHome() throws IOException {
         Map<String, Set<String>> found = new TreeMap<>();
         List<Pattern> idioms = HOMES.keySet().stream().map(Pattern::compile).toList();
+        HOMES.keySet().forEach(idiom -> found.put(idiom, new TreeSet<>()));
         for (Path file : mainSources()) {
             String source = Files.readString(file);
             for (Pattern idiom : idioms) {
