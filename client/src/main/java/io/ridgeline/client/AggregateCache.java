@@ -2,13 +2,10 @@ package io.ridgeline.client;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.IntSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The aggregates that were used last, and a lock for each one that is in use. Thread-safe.
+/// The aggregates that were used last. Thread-safe.
 final class AggregateCache<S> {
     private final int sizeMax;
     private final IntSupplier restarts;
@@ -16,11 +13,6 @@ final class AggregateCache<S> {
 
     /// Least recently used first.
     private final Map<Source, KnownAggregate<S>> aggregates = new LinkedHashMap<>(16, 0.75f, true);
-
-    private final Map<Source, StreamLock> locks = new ConcurrentHashMap<>();
-
-    /// The lock of a stream, with the number of threads that hold it or wait for it.
-    private record StreamLock(ReentrantLock lock, int users) {}
 
     /// @param restarts counts the times that the client has started afresh
     AggregateCache(int sizeMax, IntSupplier restarts) {
@@ -50,36 +42,5 @@ final class AggregateCache<S> {
 
     synchronized void clear() {
         aggregates.clear();
-    }
-
-    /// Runs a task after those that other threads have begun for the same stream.
-    <T> T exclusively(Source stream, Supplier<T> task) {
-        ReentrantLock lock =
-                locks.merge(
-                                stream,
-                                new StreamLock(new ReentrantLock(true), 1),
-                                (held, mine) -> new StreamLock(held.lock, held.users + 1))
-                        .lock;
-        try {
-            lock.lockInterruptibly();
-            try {
-                return task.get();
-            } finally {
-                lock.unlock();
-            }
-        } catch (InterruptedException e) {
-            throw interrupted();
-        } finally {
-            locks.computeIfPresent(
-                    stream,
-                    (key, held) ->
-                            held.users == 1 ? null : new StreamLock(held.lock, held.users - 1));
-        }
-    }
-
-    /// {@return the exception for a wait that was interrupted} Keeps the thread's interrupt status.
-    static RidgelineException interrupted() {
-        Thread.currentThread().interrupt();
-        return RidgelineException.of(RidgelineClient.INTERRUPTED);
     }
 }

@@ -1,13 +1,9 @@
 package io.ridgeline.client;
 
-import com.google.gson.JsonObject;
 import io.ridgeline.api.forms.ReservedNames;
-import io.ridgeline.client.KnownAggregate.Revision;
-import io.ridgeline.client.internal.MetadataFields;
-import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -17,28 +13,19 @@ import java.util.concurrent.ConcurrentHashMap;
 final class AggregateSnapshots<S> {
     private static final System.Logger LOG = System.getLogger(Aggregates.class.getName());
 
-    private static final String FORMAT = "format";
-    private static final String VERSION = "version";
-    private static final String FIRST_VERSION = "firstVersion";
-    private static final String ERASURE_NOTICES = "erasureNotices";
-    private static final String SKIPPED_EVENTS = "skippedEvents";
-
     private final RidgelineClient client;
-    private final String format;
-    private final SnapshotCodec<S> codec;
+    private final SnapshotFormat<S> format;
     private final int intervalEvents;
 
-    /// The kinds of failures that have been logged.
-    private final Set<String> logged = ConcurrentHashMap.newKeySet();
+    /// By the kind of failure.
+    private final Map<String, Cooldown> warnings = new ConcurrentHashMap<>();
 
     /// Whether the user may not write. Each further attempt would be logged by a node.
     private volatile boolean isDenied;
 
-    AggregateSnapshots(
-            RidgelineClient client, String format, SnapshotCodec<S> codec, int intervalEvents) {
+    AggregateSnapshots(RidgelineClient client, SnapshotFormat<S> format, int intervalEvents) {
         this.client = client;
         this.format = format;
-        this.codec = codec;
         this.intervalEvents = intervalEvents;
     }
 
@@ -48,43 +35,21 @@ final class AggregateSnapshots<S> {
             return client.read(Source.stream(nameOf(subject), subject.partitionKey()))
                     .backward()
                     .first()
-                    .flatMap(this::decode);
+                    .flatMap(format::decode);
         } catch (RuntimeException e) {
             warn("read", subject, e);
             return Optional.empty();
         }
     }
 
-    private Optional<KnownAggregate<S>> decode(RecordedEvent snapshot) {
-        Map<String, String> fields = MetadataFields.read(snapshot.metadata()).orElse(Map.of());
-        if (snapshot.isSkipped() || !format.equals(fields.get(FORMAT))) {
-            return Optional.empty();
-        }
-        ByteBuffer data = snapshot.data();
-        byte[] bytes = new byte[data.remaining()];
-        data.get(bytes);
-        return Optional.of(
-                new KnownAggregate<>(
-                        new Aggregate<>(codec.decode(bytes), number(fields, VERSION)),
-                        new Revision(
-                                number(fields, FIRST_VERSION),
-                                number(fields, ERASURE_NOTICES),
-                                number(fields, SKIPPED_EVENTS))));
-    }
-
-    private static long number(Map<String, String> fields, String name) {
-        long number = Long.parseLong(fields.getOrDefault(name, "-1"));
-        if (number < 0) {
-            throw new IllegalArgumentException("its " + name + " is missing or negative");
-        }
-        return number;
-    }
-
     /// Begins to store a state if its number of events has passed a multiple of the interval.
     ///
     /// @param previousVersion that of the state from which this one was built
     void storeIfDue(Source.OneStream subject, long previousVersion, KnownAggregate<S> known) {
+        KnownAggregate.LastEvent last = known.last();
         if (isDenied
+                || last == null
+                || known.hasNewerSchema()
                 || (known.version() + 1) / intervalEvents
                         == (previousVersion + 1) / intervalEvents) {
             return;
@@ -94,7 +59,7 @@ final class AggregateSnapshots<S> {
                     client.append(nameOf(subject))
                             .partitionKey(subject.partitionKey())
                             .expectRevision(known.revision())
-                            .event(encode(known))
+                            .event(format.encode(known, last))
                             .sendAsync()
                             .whenComplete((done, failure) -> {
                                 if (failure != null) {
@@ -106,28 +71,11 @@ final class AggregateSnapshots<S> {
         }
     }
 
-    private EventData encode(KnownAggregate<S> known) {
-        byte[] data = codec.encode(known.state());
-        // A field that the codec drops would silently change later decisions.
-        if (!codec.decode(data).equals(known.state())) {
-            throw new IllegalStateException(
-                    "the state does not equal its decoded copy; make it a record of values that its encoding keeps");
-        }
-        JsonObject fields = new JsonObject();
-        fields.addProperty(FORMAT, format);
-        fields.addProperty(VERSION, known.version());
-        fields.addProperty(FIRST_VERSION, known.revision().firstVersion());
-        fields.addProperty(ERASURE_NOTICES, known.revision().erasureNotices());
-        fields.addProperty(SKIPPED_EVENTS, known.revision().skippedEvents());
-        return EventData.of(ReservedNames.SNAPSHOT_TYPE, "application/octet-stream", data)
-                .withMetadata(fields.toString());
-    }
-
     private static String nameOf(Source.OneStream subject) {
         return ReservedNames.SNAPSHOT_PREFIX + subject.stream();
     }
 
-    /// Logs the first failure of each kind. A conflict only means that the state is outdated.
+    /// Logs each kind of failure once a minute. A conflict only means that the state is outdated.
     private void warn(String action, Source.OneStream subject, RuntimeException failure) {
         String kind = failure.getClass().getName();
         if (failure instanceof RidgelineException known) {
@@ -137,11 +85,13 @@ final class AggregateSnapshots<S> {
             isDenied |= known.code() == ErrorCode.PERMISSION_DENIED && action.equals("store");
             kind = known.code().name();
         }
-        if (logged.add(action + kind)) {
+        if (warnings.computeIfAbsent(
+                        action + kind, unused -> new Cooldown(client, Duration.ofMinutes(1)))
+                .tryStart()) {
             LOG.log(
                     System.Logger.Level.WARNING,
-                    "cannot %s the snapshot of stream %s in format %s, so loads read more events; further failures of this kind are not logged"
-                            .formatted(action, subject.stream(), format),
+                    "cannot %s the snapshot of stream %s in format %s, so loads read more events; failures of this kind are logged once a minute"
+                            .formatted(action, subject.stream(), format.name()),
                     failure);
         }
     }

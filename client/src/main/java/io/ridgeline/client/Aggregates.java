@@ -1,12 +1,11 @@
 package io.ridgeline.client;
 
-import io.ridgeline.api.v1.GetBoundsResponse;
-import io.ridgeline.client.KnownAggregate.Revision;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Runs commands on one kind of aggregate: loads the state of a stream, decides, and appends at the
@@ -21,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 /// The states that were used last stay in memory, so a command on one of them takes a single round
 /// trip. An outdated state does no harm: its append conflicts, and a refusal counts only after a
 /// linearizable read has found no newer events. The next command or load also notices an erasure or
-/// a trim, and reads the stream again. A skipped event is noticed by a load or a refusal, but not
-/// by a command that appends. After a restore, call [#clearCache].
+/// a trim, and reads the stream again. So it does if a restore or a repair has replaced its events.
+/// A skipped event is noticed by a load or a refusal, but not by a command that appends.
 ///
 /// Thread-safe; keep one for the whole application. Its commands on the same stream run one after
 /// the other, so they do not conflict with each other. All methods block.
@@ -30,35 +29,48 @@ import org.jspecify.annotations.Nullable;
 /// @param <S> the type of the state, which must be immutable
 public final class Aggregates<S> {
     private final RidgelineClient client;
-    private final Aggregate<S> empty;
     private final BiFunction<S, RecordedEvent, S> evolve;
     private final ConflictRetries retries;
-    private final boolean allowsTrimmed;
-    private final boolean refusesPlaceholders;
-    private final AggregateCache<S> cache;
-    private final @Nullable AggregateSnapshots<S> snapshots;
+    private final UnaryOperator<String> keyOfStream;
+    private final AggregateStates<S> states;
+    private final TurnLocks<Source> turns;
+    private final OtherKeyWarning otherKeys;
+    private final @Nullable CommandId command;
 
     private Aggregates(Builder<S> builder) {
         client = builder.client;
-        empty = new Aggregate<>(builder.initial, -1);
         evolve = builder.evolve;
         retries = builder.retries;
-        allowsTrimmed = builder.allowsTrimmed;
-        refusesPlaceholders = builder.refusesPlaceholders;
-        cache = new AggregateCache<>(builder.cacheSize, client::restarts);
-        // These options decide which streams have a state, so each choice has its own snapshots.
-        String format =
-                builder.snapshotFormat
-                        + (allowsTrimmed ? ";trimmed" : "")
-                        + (refusesPlaceholders ? ";complete" : "");
-        snapshots =
-                builder.snapshotCodec == null
-                        ? null
-                        : new AggregateSnapshots<>(
-                                client, format, builder.snapshotCodec, builder.snapshotEvents);
+        keyOfStream = builder.keyOfStream;
+        states = builder.states();
+        turns = new TurnLocks<>();
+        otherKeys = new OtherKeyWarning(client);
+        command = null;
     }
 
-    /// Loads a stream whose partition key is its name, like [#load(String, String)].
+    private Aggregates(Aggregates<S> shared, CommandId command) {
+        client = shared.client;
+        evolve = shared.evolve;
+        retries = shared.retries;
+        keyOfStream = shared.keyOfStream;
+        states = shared.states;
+        turns = shared.turns;
+        otherKeys = shared.otherKeys;
+        this.command = command;
+    }
+
+    /// {@return a view with the same cache, whose events get ids that follow from that of a
+    /// command} The command can then be repeated after an [IndeterminateException] or a restart,
+    /// and takes effect once. A repeat succeeds with the latest state, even if its decision
+    /// differs.
+    ///
+    /// @param id unique among the commands on a stream, such as a request's `Idempotency-Key`
+    /// @throws IllegalArgumentException if it is blank
+    public Aggregates<S> withCommandId(String id) {
+        return new Aggregates<>(this, new CommandId(id));
+    }
+
+    /// Loads a stream under its [default key][Builder#partitionKey], like [#load(String, String)].
     ///
     /// @param stream the stream
     /// @return its state and version
@@ -69,29 +81,30 @@ public final class Aggregates<S> {
     /// Loads a stream. It reads only the events that the cache lacks.
     ///
     /// @param stream the stream
-    /// @param partitionKey the key that it is written with; empty for the stream
+    /// @param partitionKey the key that it is written with; empty for the default
     /// @return the state after all events that anyone had successfully appended before the call
     /// @throws IllegalStateException if a trim has deleted events of the state, see
     ///   [Builder#allowTrimmed]
     /// @throws RidgelineException if the read fails
     public Aggregate<S> load(String stream, String partitionKey) {
-        Source.OneStream source = (Source.OneStream) Source.stream(stream, partitionKey);
-        return cache.exclusively(
-                source,
-                () -> {
-                    KnownAggregate<S> cached = cache.get(source);
-                    if (cached != null) {
-                        return latest(source, cached).aggregate();
-                    }
-                    return (snapshots == null
-                                    ? loadWhole(source)
-                                    : loadFromSnapshot(source, snapshots))
-                            .aggregate();
-                });
+        Source.OneStream source = sourceOf(stream, partitionKey);
+        try (TurnLocks<Source>.Ticket turn = turns.join(List.of(source))) {
+            turn.await();
+            Aggregate<S> loaded = states.load(source).aggregate();
+            if (loaded.version() < 0 && source.partitionKey().isEmpty()) {
+                otherKeys.check(stream);
+            }
+            return loaded;
+        }
     }
 
-    /// Runs a command on a stream whose partition key is its name, like [#execute(String, String,
-    /// Function)].
+    private Source.OneStream sourceOf(String stream, String partitionKey) {
+        String key = partitionKey.isEmpty() ? keyOfStream.apply(stream) : partitionKey;
+        return (Source.OneStream) Source.stream(stream, key);
+    }
+
+    /// Runs a command on a stream under its [default key][Builder#partitionKey], like
+    /// [#execute(String, String, Function)].
     ///
     /// @param stream the stream
     /// @param decide returns the events to append, or throws an exception to refuse the command
@@ -104,207 +117,108 @@ public final class Aggregates<S> {
     /// [clock][RidgelineClient#useClock], so that the new state is the same as after a read.
     ///
     /// @param stream the stream
-    /// @param partitionKey the key that it is written with; empty for the stream
+    /// @param partitionKey the key that it is written with; empty for the default
     /// @param decide returns the events to append, possibly none, or throws an exception to refuse
     ///   the command, which this method passes on. It may be called several times, so it must have
     ///   no side effects
     /// @return the new state and events
     /// @throws VersionConflictException if other writers were faster at each attempt
     /// @throws IndeterminateException if the events may have been appended. The command is safe to
-    ///   repeat if it takes the ids of its events from its request ([EventData#withId]), or
-    ///   recognizes its effect in the state
+    ///   repeat if it has an [id][#withCommandId], or recognizes its effect in the state
     /// @throws IllegalStateException if a trim has deleted events of the state, see
     ///   [Builder#allowTrimmed]
     /// @throws RidgelineException if it failed for another reason
     public CommandResult<S> execute(
             String stream, String partitionKey, Function<S, List<EventData>> decide) {
-        Source.OneStream source = (Source.OneStream) Source.stream(stream, partitionKey);
-        return cache.exclusively(source, () -> run(source, decide));
+        Source.OneStream source = sourceOf(stream, partitionKey);
+        try (TurnLocks<Source>.Ticket turn = turns.join(List.of(source))) {
+            turn.await();
+            return run(source, decide);
+        }
     }
 
     /// Forgets all states, so that the next commands read their streams again.
     public void clearCache() {
-        cache.clear();
+        states.clearCache();
     }
 
     private CommandResult<S> run(Source.OneStream source, Function<S, List<EventData>> decide) {
-        KnownAggregate<S> seen = cache.get(source);
-        if (seen == null) {
-            seen =
-                    snapshots == null
-                            ? read(source, emptyAt(Revision.NONE), false, -1)
-                            : loadFromSnapshot(source, snapshots);
-        }
+        KnownAggregate<S> seen = states.recent(source);
         boolean isLatest = false;
-        for (int attempt = 1; ; ) {
-            List<EventData> events = List.of();
-            RuntimeException refusal = null;
-            try {
-                events = decide.apply(seen.state());
-            } catch (RuntimeException e) {
-                refusal = e;
-            }
-            if (events.isEmpty()) {
+        for (int attempt = 1; ; isLatest = true) {
+            Decision<S> decision = new Decision<>(seen.state(), decide, evolve, event -> true);
+            if (decision.events().isEmpty()) {
                 // No append checks the version of this decision.
-                KnownAggregate<S> latest = isLatest ? seen : latest(source, seen);
-                if (latest.version() == seen.version()
-                        && latest.revision().equals(seen.revision())) {
-                    if (refusal != null) {
-                        throw refusal;
-                    }
-                    return new CommandResult<>(latest.aggregate(), List.of(), Optional.empty());
+                KnownAggregate<S> latest = isLatest ? seen : states.latest(source, seen);
+                if (latest.hasSameEvents(seen)) {
+                    boolean isRepeat = decision.isRefusedRepeat(client, source, command);
+                    return withoutEvents(isRepeat ? states.latest(source, latest) : latest);
                 }
                 seen = latest;
-            } else {
-                try {
-                    return append(source, seen, events);
-                } catch (VersionConflictException e) {
-                    if (e.outcome() == Outcome.UNKNOWN) {
-                        throw e;
-                    }
-                    if (!e.stream().equals(source.stream())) {
-                        // The only other stream with a condition has the notices of erasures.
-                        seen = reloadAfterErasure(source, e.currentVersion() + 1);
-                    } else if (e.currentVersion() == seen.version()) {
-                        // A trim has deleted events of the state.
-                        seen = latest(source, seen);
-                    } else {
-                        retries.after(e, attempt++);
-                        seen = catchUp(source, seen);
-                    }
-                }
+                continue;
             }
-            isLatest = true;
+            Append append = client.append(source.stream()).partitionKey(source.partitionKey());
+            append.expect(Expect.version(seen.version())).expectRevision(seen.revision());
+            AppendedEvents.addTimed(
+                    command == null
+                            ? decision.events()
+                            : command.identify(source, decision.events()),
+                    append);
+            AppendResult result;
+            try {
+                result = append.send();
+            } catch (EventIdConflictException e) {
+                if (command == null) {
+                    throw e;
+                }
+                // An earlier attempt has taken effect with other events.
+                return withoutEvents(states.latest(source, seen));
+            } catch (VersionConflictException e) {
+                if (e.outcome() == Outcome.UNKNOWN) {
+                    throw e;
+                } else if (!e.stream().equals(source.stream())) {
+                    // The only other stream with a condition has the notices of erasures.
+                    seen = states.reloadAfterErasure(source, e.currentVersion() + 1);
+                } else if (e.currentVersion() == seen.version()) {
+                    // A trim has deleted events of the state.
+                    seen = states.latest(source, seen);
+                } else {
+                    retries.after(e, attempt++);
+                    seen = states.catchUp(source, seen);
+                }
+                continue;
+            }
+            return resultOf(
+                    source,
+                    seen,
+                    decision,
+                    AppendedEvents.of(source, append.events(), result),
+                    result);
         }
     }
 
-    private KnownAggregate<S> reloadAfterErasure(Source.OneStream source, long notices) {
-        cache.remove(source);
-        return catchUp(source, emptyAt(new Revision(0, notices, 0)));
+    private static <S> CommandResult<S> withoutEvents(KnownAggregate<S> latest) {
+        return new CommandResult<>(latest.aggregate(), List.of(), Optional.empty());
     }
 
-    /// Asks for the bounds while it reads, since only they reveal that the last events are missing.
-    private KnownAggregate<S> loadWhole(Source.OneStream source) {
-        CompletableFuture<GetBoundsResponse> asked = client.bounds(source);
-        KnownAggregate<S> read = read(source, emptyAt(Revision.NONE), true, -1);
-        GetBoundsResponse bounds = RidgelineClient.await(asked);
-        return read.version() < bounds.getNextVersion() - 1 ? readUpTo(bounds, source, read) : read;
-    }
-
-    private KnownAggregate<S> emptyAt(Revision revision) {
-        return new KnownAggregate<>(empty, revision);
-    }
-
-    /// {@return the latest state, starting from the stream's snapshot if that is still valid}
-    private KnownAggregate<S> loadFromSnapshot(
-            Source.OneStream source, AggregateSnapshots<S> stored) {
-        CompletableFuture<GetBoundsResponse> asked = client.bounds(source);
-        KnownAggregate<S> known = stored.find(source).orElseGet(() -> emptyAt(Revision.NONE));
-        GetBoundsResponse bounds = RidgelineClient.await(asked);
-        // The snapshot can be newer than the bounds, which were asked for at the same time.
-        KnownAggregate<S> latest =
-                known.version() < bounds.getNextVersion()
-                        ? readUpTo(bounds, source, known)
-                        : latest(source, known);
-        cache.put(source, latest);
-        return latest;
-    }
-
-    /// Keeps a state that has followed from another one.
-    private void remember(
-            Source.OneStream source, KnownAggregate<S> before, KnownAggregate<S> after) {
-        cache.put(source, after);
-        if (snapshots != null) {
-            snapshots.storeIfDue(source, before.version(), after);
-        }
-    }
-
-    private CommandResult<S> append(
-            Source.OneStream source, KnownAggregate<S> seen, List<EventData> events) {
-        Append append =
-                client.append(source.stream())
-                        .partitionKey(source.partitionKey())
-                        .expect(Expect.version(seen.version()))
-                        .expectRevision(seen.revision());
-        AppendedEvents.addTimed(events, append);
-        AppendResult result = append.send();
-        if (result.isDuplicate() && result.lastVersion() - events.size() != seen.version()) {
-            // An earlier call has appended these ids, at other versions.
-            return new CommandResult<>(
-                    latest(source, seen).aggregate(), List.of(), Optional.of(result));
-        }
-        List<RecordedEvent> recorded = AppendedEvents.of(source, append.events(), result);
-        S state = seen.state();
-        for (RecordedEvent event : recorded) {
-            state = evolve.apply(state, event);
-        }
-        Aggregate<S> changed = new Aggregate<>(state, result.lastVersion());
-        // The times of a duplicate are those of the attempt that took effect, which may be of
-        // another call.
-        if (!result.isDuplicate()) {
-            remember(source, seen, new KnownAggregate<>(changed, seen.revision()));
-        }
-        return new CommandResult<>(changed, recorded, Optional.of(result));
-    }
-
-    /// {@return the state after all acknowledged events} Takes one round trip if the known state is
-    /// behind.
-    private KnownAggregate<S> catchUp(Source.OneStream source, KnownAggregate<S> known) {
-        KnownAggregate<S> read = read(source, known, true, -1);
-        return read.version() > known.version() ? read : latest(source, known);
-    }
-
-    /// {@return the state after all acknowledged events} Takes one round trip if that is the known
-    /// state.
-    private KnownAggregate<S> latest(Source.OneStream source, KnownAggregate<S> known) {
-        return readUpTo(RidgelineClient.await(client.bounds(source)), source, known);
-    }
-
-    /// {@return the state after at least the events within some bounds}
-    private KnownAggregate<S> readUpTo(
-            GetBoundsResponse bounds, Source.OneStream source, KnownAggregate<S> known) {
-        long lastVersion = bounds.getNextVersion() - 1;
-        Revision revision = known.revision().updated(bounds);
-        // A stream is shorter than its state only after a restore or a last-resort repair.
-        if (lastVersion < known.version() || !revision.equals(known.revision())) {
-            cache.remove(source);
-            return read(source, emptyAt(revision), false, lastVersion);
-        }
-        // The client's reads include the end of the bounds from now on.
-        return lastVersion == known.version() ? known : read(source, known, false, lastVersion);
-    }
-
-    /// @param lastVersion a version that the stream is known to have reached; -1 for none
-    private KnownAggregate<S> read(
+    private CommandResult<S> resultOf(
             Source.OneStream source,
-            KnownAggregate<S> known,
-            boolean linearizable,
-            long lastVersion) {
-        StreamHistory history =
-                new StreamHistory(client, source)
-                        .from(known.version() + 1)
-                        .unchecked(linearizable)
-                        .reaching(lastVersion);
-        if (allowsTrimmed) {
-            history.allowTrimmed();
+            KnownAggregate<S> seen,
+            Decision<S> decision,
+            List<RecordedEvent> recorded,
+            AppendResult result) {
+        if (result.isDuplicate()) {
+            // The nodes have checked no condition, so the state may be outdated in any way.
+            boolean isAtSameVersions = recorded.get(0).version() == seen.version() + 1;
+            return new CommandResult<>(
+                    states.latest(source, seen).aggregate(),
+                    isAtSameVersions ? recorded : List.of(),
+                    Optional.of(result));
         }
-        if (refusesPlaceholders) {
-            history.refusePlaceholders();
-        }
-        history.passTrimmed(known.revision().firstVersion());
-        S state = known.state();
-        while (history.hasNext()) {
-            state = evolve.apply(state, history.next());
-        }
-        // A state that is continued still includes the events that a trim has deleted since.
-        Revision revision =
-                known.version() < 0
-                        ? known.revision().withFirstVersion(history.trimmedEvents())
-                        : known.revision();
-        KnownAggregate<S> read =
-                new KnownAggregate<>(new Aggregate<>(state, history.lastVersion()), revision);
-        remember(source, known, read);
-        return read;
+        S state = decision.stateAfter(recorded);
+        states.appended(source, seen, state, recorded);
+        return new CommandResult<>(
+                new Aggregate<>(state, result.lastVersion()), recorded, Optional.of(result));
     }
 
     /// Builds [Aggregates].
@@ -314,6 +228,7 @@ public final class Aggregates<S> {
         private final RidgelineClient client;
         private final S initial;
         private final BiFunction<S, RecordedEvent, S> evolve;
+        private UnaryOperator<String> keyOfStream = UnaryOperator.identity();
         private int cacheSize = 10_000;
         private ConflictRetries retries = ConflictRetries.DEFAULT;
         private String snapshotFormat = "";
@@ -326,6 +241,16 @@ public final class Aggregates<S> {
             this.client = client;
             this.initial = initial;
             this.evolve = evolve;
+        }
+
+        /// Sets the partition key for the calls that name none. The default is the stream's name.
+        /// Streams with the same name but different keys are different streams, so a call with the
+        /// wrong key would find an empty one.
+        ///
+        /// @param keyOfStream returns the key for the name of a stream
+        public Builder<S> partitionKey(UnaryOperator<String> keyOfStream) {
+            this.keyOfStream = keyOfStream;
+            return this;
         }
 
         /// Limits the number of states in memory. The default is 10,000.
@@ -364,14 +289,16 @@ public final class Aggregates<S> {
 
         /// Stores the state of long streams in the cluster from time to time, so that a load reads
         /// only the events since then. Snapshots are a cache, and never replace trimmed events: one
-        /// is not used after an erasure, a trim or a skip in its stream, or if it cannot be
-        /// decoded. An erasure of any event of the stream erases them, and a trim deletes them.
+        /// is not used after an erasure, a trim or a skip in its stream, if its last event was
+        /// replaced, or if it does not decode to the stored state. An erasure of any event of the
+        /// stream erases them, and a trim deletes them.
         ///
         /// They are stored in the background. A failure is logged, and fails no command.
         ///
         /// @param format names the encoding and its version, such as `cart-2`. Change it whenever
         ///   the state or the way to build it changes: snapshots of other formats are not used
-        /// @param codec must return a state that equals the original, or nothing is stored
+        /// @param codec must return a state that equals the original, also in the classes of its
+        ///   values and the order of its collections, or nothing is stored
         public Builder<S> snapshots(String format, SnapshotCodec<S> codec) {
             if (format.isBlank()) {
                 throw new IllegalArgumentException("the format of snapshots needs a name");
@@ -395,6 +322,28 @@ public final class Aggregates<S> {
         /// {@return the aggregates, with an empty cache}
         public Aggregates<S> build() {
             return new Aggregates<>(this);
+        }
+
+        private AggregateStates<S> states() {
+            Consumer<StreamHistory> options = history -> {};
+            // These options decide which streams have a state, so each has its own snapshots.
+            String format = snapshotFormat;
+            if (allowsTrimmed) {
+                options = options.andThen(StreamHistory::allowTrimmed);
+                format += ";trimmed";
+            }
+            if (refusesPlaceholders) {
+                options = options.andThen(StreamHistory::refusePlaceholders);
+                format += ";complete";
+            }
+            AggregateSnapshots<S> snapshots =
+                    snapshotCodec == null
+                            ? null
+                            : new AggregateSnapshots<>(
+                                    client,
+                                    new SnapshotFormat<>(format, snapshotCodec, evolve),
+                                    snapshotEvents);
+            return new AggregateStates<>(client, initial, evolve, options, cacheSize, snapshots);
         }
     }
 }

@@ -28,7 +28,7 @@ record ConflictRetries(int attemptsMax) {
             try {
                 TimeUnit.MICROSECONDS.sleep(ThreadLocalRandom.current().nextLong(micros));
             } catch (InterruptedException e) {
-                throw AggregateCache.interrupted();
+                throw TurnLocks.interrupted();
             }
         }
     }

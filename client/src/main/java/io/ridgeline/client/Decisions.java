@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// Runs commands whose rules span several streams of a partition key: builds a state from the
 /// matches of a query, decides, and appends unless the query has new matches. After a conflict it
@@ -15,7 +16,9 @@ import java.util.function.Function;
 /// seats.execute(Query.tags("course", "c1"), "course-c1", it -> List.of(it.subscribe("s7")));
 /// ```
 ///
-/// Each command reads all matches; trimmed and erased events do not count. Immutable and
+/// Each command reads all matches; trimmed and erased events do not count. The commands of one
+/// client take turns if an item of their queries has the same tags, so they do not conflict with
+/// each other. In its turn, a command reads only the matches that are new. Immutable and
 /// thread-safe. Its commands and loads block.
 ///
 /// @param <S> the type of the state, which must be immutable
@@ -25,6 +28,7 @@ public final class Decisions<S> {
     private final S initial;
     private final BiFunction<S, RecordedEvent, S> evolve;
     private final ConflictRetries retries;
+    private final @Nullable CommandId command;
 
     /// The state after a number of matches, which are all up to a position.
     private record Seen<T>(T state, long matches, Position position) {}
@@ -34,12 +38,14 @@ public final class Decisions<S> {
             String partitionKey,
             S initial,
             BiFunction<S, RecordedEvent, S> evolve,
-            ConflictRetries retries) {
+            ConflictRetries retries,
+            @Nullable CommandId command) {
         this.client = client;
         this.partitionKey = partitionKey;
         this.initial = initial;
         this.evolve = evolve;
         this.retries = retries;
+        this.command = command;
     }
 
     /// {@return a copy with another limit for the attempts of a command that meets conflicts} The
@@ -47,7 +53,18 @@ public final class Decisions<S> {
     ///
     /// @param count at least 1
     public Decisions<S> withAttemptsMax(int count) {
-        return new Decisions<>(client, partitionKey, initial, evolve, new ConflictRetries(count));
+        return new Decisions<>(
+                client, partitionKey, initial, evolve, new ConflictRetries(count), command);
+    }
+
+    /// {@return a copy whose events get ids that follow from that of a command} The command can
+    /// then be repeated after an [IndeterminateException] or a restart, and takes effect once. A
+    /// repeat succeeds with the latest state, even if its decision differs.
+    ///
+    /// @param id unique among the commands on a stream, such as a request's `Idempotency-Key`
+    /// @throws IllegalArgumentException if it is blank
+    public Decisions<S> withCommandId(String id) {
+        return new Decisions<>(client, partitionKey, initial, evolve, retries, new CommandId(id));
     }
 
     /// {@return the state after all matches that anyone had successfully appended before the call}
@@ -68,66 +85,94 @@ public final class Decisions<S> {
     /// @return the new state and events
     /// @throws QueryConflictException if other writers were faster at each attempt
     /// @throws IndeterminateException if the events may have been appended. The command is safe to
-    ///   repeat if it takes the ids of its events from its request ([EventData#withId]), or
-    ///   recognizes its effect in the state
+    ///   repeat if it has an [id][#withCommandId], or recognizes its effect in the state
     /// @throws RidgelineException if it failed for another reason
     public DecisionResult<S> execute(
             Query query, String stream, Function<S, List<EventData>> decide) {
-        Seen<S> seen = read(query, new Seen<>(initial, 0, Position.START), false);
+        Source.OneStream target = (Source.OneStream) Source.stream(stream, partitionKey);
+        try (TurnLocks<String>.Ticket turn = client.decisionTurns().join(turnKeysOf(query))) {
+            // The long read needs no turn.
+            Seen<S> seen = read(query, new Seen<>(initial, 0, Position.START), false);
+            // Turns only save attempts, so a decision that hangs must not stop the others.
+            turn.await(client.timeout());
+            return run(
+                    query, target, turn.followsAnother() ? read(query, seen, false) : seen, decide);
+        }
+    }
+
+    /// Queries whose items differ can still match the same event. They conflict, and decide again.
+    private List<String> turnKeysOf(Query query) {
+        return query.items().stream()
+                .map(item ->
+                        partitionKey + "\n" + (item.tags().isEmpty() ? item.types() : item.tags()))
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    private DecisionResult<S> run(
+            Query query,
+            Source.OneStream target,
+            Seen<S> first,
+            Function<S, List<EventData>> decide) {
+        Seen<S> seen = first;
         boolean isLatest = false;
         for (int attempt = 1; ; isLatest = true) {
-            List<EventData> events = List.of();
-            RuntimeException refusal = null;
-            try {
-                events = decide.apply(seen.state);
-            } catch (RuntimeException e) {
-                refusal = e;
-            }
-            if (events.isEmpty()) {
+            Decision<S> decision =
+                    new Decision<>(
+                            seen.state,
+                            decide,
+                            evolve,
+                            event ->
+                                    isApplied(event.type())
+                                            && query.matches(event.type(), event.tags()));
+            if (decision.events().isEmpty()) {
                 Seen<S> latest = isLatest ? seen : read(query, seen, true);
-                if (latest.matches > seen.matches) {
-                    seen = latest;
-                    continue;
-                } else if (refusal != null) {
-                    throw refusal;
+                if (latest.matches == seen.matches) {
+                    boolean isRepeat = decision.isRefusedRepeat(client, target, command);
+                    return withoutEvents(isRepeat ? load(query) : seen.state);
                 }
-                return new DecisionResult<>(seen.state, List.of(), Optional.empty());
+                seen = latest;
+                continue;
             }
+            Append append =
+                    client.append(target.stream())
+                            .partitionKey(partitionKey)
+                            .expectNone(query, seen.position);
+            AppendedEvents.addTimed(
+                    command == null
+                            ? decision.events()
+                            : command.identify(target, decision.events()),
+                    append);
+            AppendResult result;
             try {
-                return append(query, stream, seen, events);
+                result = append.send();
+            } catch (EventIdConflictException e) {
+                if (command == null) {
+                    throw e;
+                }
+                // An earlier attempt has taken effect with other events.
+                return withoutEvents(load(query));
             } catch (QueryConflictException e) {
                 if (e.outcome() == Outcome.UNKNOWN) {
                     throw e;
                 }
                 retries.after(e, attempt++);
                 seen = read(query, seen, true);
+                continue;
             }
+            List<RecordedEvent> recorded = AppendedEvents.of(target, append.events(), result);
+            // For a duplicate, the state may already include the events, or lack others.
+            S state =
+                    result.isDuplicate()
+                            ? read(query, seen, true).state
+                            : decision.stateAfter(recorded);
+            return new DecisionResult<>(state, recorded, Optional.of(result));
         }
     }
 
-    private DecisionResult<S> append(
-            Query query, String stream, Seen<S> seen, List<EventData> events) {
-        Append append =
-                client.append(stream).partitionKey(partitionKey).expectNone(query, seen.position);
-        AppendedEvents.addTimed(events, append);
-        AppendResult result = append.send();
-        List<RecordedEvent> recorded =
-                AppendedEvents.of(
-                        (Source.OneStream) Source.stream(stream, partitionKey),
-                        append.events(),
-                        result);
-        if (result.isDuplicate()) {
-            // The state may already include these events, or lack others before them.
-            return new DecisionResult<>(
-                    read(query, seen, false).state, recorded, Optional.of(result));
-        }
-        S state = seen.state;
-        for (RecordedEvent event : recorded) {
-            if (query.matches(event.type(), event.tags())) {
-                state = apply(state, event);
-            }
-        }
-        return new DecisionResult<>(state, recorded, Optional.of(result));
+    private DecisionResult<S> withoutEvents(S state) {
+        return new DecisionResult<>(state, List.of(), Optional.empty());
     }
 
     private Seen<S> read(Query query, Seen<S> seen, boolean linearizable) {
@@ -136,13 +181,14 @@ public final class Decisions<S> {
         long matches = seen.matches;
         try (EventIterator events = (linearizable ? read.linearizable() : read).iterator()) {
             for (; events.hasNext(); matches++) {
-                state = apply(state, events.next());
+                RecordedEvent event = events.next();
+                state = isApplied(event.type()) ? evolve.apply(state, event) : state;
             }
             return new Seen<>(state, matches, events.position());
         }
     }
 
-    private S apply(S state, RecordedEvent event) {
-        return event.type().startsWith(ReservedNames.PREFIX) ? state : evolve.apply(state, event);
+    private static boolean isApplied(String type) {
+        return !type.startsWith(ReservedNames.PREFIX);
     }
 }

@@ -22,6 +22,7 @@ import io.ridgeline.client.internal.ClusterIdentity;
 import io.ridgeline.client.internal.ClusterMap;
 import io.ridgeline.client.internal.ClusterMapRefresher;
 import io.ridgeline.client.internal.ConnectionSecurity;
+import io.ridgeline.client.internal.DisconnectCounter;
 import io.ridgeline.client.internal.EventLookup;
 import io.ridgeline.client.internal.Failure;
 import io.ridgeline.client.internal.FeedFactory;
@@ -133,6 +134,8 @@ public final class RidgelineClient implements AutoCloseable {
     private final AppendQueue appends;
     private final Operations operations;
     private final AtomicInteger restarts = new AtomicInteger();
+    private final DisconnectCounter disconnects = new DisconnectCounter();
+    private final TurnLocks<String> decisionTurns = new TurnLocks<>();
     private volatile InstantSource clock = InstantSource.system();
 
     private RidgelineClient(List<String> servers, ClusterIdentity cluster, ClientOptions options) {
@@ -173,7 +176,11 @@ public final class RidgelineClient implements AutoCloseable {
                         // A class would be instantiated by reflection, which native executables
                         // lack.
                         .channelFactory(
-                                () -> EPOLL ? new EpollSocketChannel() : new NioSocketChannel(),
+                                () ->
+                                        disconnects.watch(
+                                                EPOLL
+                                                        ? new EpollSocketChannel()
+                                                        : new NioSocketChannel()),
                                 InetSocketAddress.class)
                         .directExecutor()
                         .disableServiceConfigLookUp()
@@ -551,6 +558,16 @@ public final class RidgelineClient implements AutoCloseable {
 
     int restarts() {
         return restarts.get();
+    }
+
+    /// {@return a count that rises whenever stored events may have been replaced} That takes a
+    /// restore or a last-resort repair, which ends connections, or begins a new history.
+    int interruptions() {
+        return (disconnects.count() + feeds.session().historyChanges()) & Integer.MAX_VALUE;
+    }
+
+    TurnLocks<String> decisionTurns() {
+        return decisionTurns;
     }
 
     Instant now() {

@@ -8,6 +8,7 @@ import java.util.Spliterator;
 import java.util.Spliterators;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
+import org.jspecify.annotations.Nullable;
 
 /// The whole history of a stream from a version on, or an error. Use it to build a state: unlike a
 /// [Read], it does not pass over trimmed events.
@@ -30,6 +31,7 @@ public final class StreamHistory implements Iterator<RecordedEvent> {
     private long nextVersion;
     private long endVersion = Long.MAX_VALUE;
     private long trimmedEvents;
+    private @Nullable RecordedEvent consumed;
 
     /// The stream is known to have had this version before the last page was asked for.
     private long knownLastVersion = -1;
@@ -121,7 +123,7 @@ public final class StreamHistory implements Iterator<RecordedEvent> {
                                         source.stream(),
                                         event.isErased() ? "erased" : "skipped"));
             } else {
-                nextVersion = page.remove().version() + 1;
+                consume();
             }
         }
         return false;
@@ -130,8 +132,28 @@ public final class StreamHistory implements Iterator<RecordedEvent> {
     @Override
     public RecordedEvent next() {
         RecordedEvent event = peek().orElseThrow();
-        nextVersion = page.remove().version() + 1;
+        consume();
         return event;
+    }
+
+    private void consume() {
+        consumed = page.remove();
+        nextVersion = consumed.version() + 1;
+    }
+
+    /// Passes over the first version, even if it is a placeholder, unless that version is missing.
+    void passFirst() {
+        fetch();
+        if (!page.isEmpty() && page.element().version() == nextVersion) {
+            consume();
+        }
+    }
+
+    /// {@return the event or placeholder of the [#lastVersion]; null if it has not read one}
+    KnownAggregate.@Nullable LastEvent lastEvent() {
+        return consumed == null || consumed.version() != lastVersion()
+                ? null
+                : KnownAggregate.LastEvent.of(consumed);
     }
 
     /// {@return the next event, without consuming it}

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /// Converts old events to the schemas that a consumer was written for, one schema at a time. Stored
 /// events never change. Immutable and thread-safe; it never calls a node.
@@ -56,18 +57,49 @@ public final class Upcasters {
         }
         byte[] data = new byte[event.data().remaining()];
         event.data().get(data);
-        for (int from = stored; from < target; from++) {
+        return event.withData(
+                target,
+                convert(
+                        type,
+                        stored,
+                        data,
+                        (from, problem, cause) ->
+                                new UpcastException(event, from, problem, cause)));
+    }
+
+    /// {@return some data of a type in its target schema} It suits tests of the steps.
+    ///
+    /// @param schemaId that of the data; 0 counts as 1
+    /// @throws IllegalArgumentException if a step is missing or fails
+    public byte[] upcast(String type, int schemaId, byte[] data) {
+        return convert(
+                type,
+                schemaId == 0 ? 1 : schemaId,
+                data,
+                (from, problem, cause) ->
+                        new IllegalArgumentException(
+                                "the step of %s from schema %d %s".formatted(type, from, problem),
+                                cause));
+    }
+
+    private interface StepFailure {
+        RuntimeException of(int fromSchemaId, String problem, @Nullable Throwable cause);
+    }
+
+    private byte[] convert(String type, int schemaId, byte[] stored, StepFailure failure) {
+        byte[] data = stored;
+        for (int from = schemaId; Integer.compareUnsigned(from, targetOf(type)) < 0; from++) {
             UnaryOperator<byte[]> step = steps.get(new Step(type, from));
             if (step == null) {
-                throw new UpcastException(event, from, "is missing; add it to the upcasters", null);
+                throw failure.of(from, "is missing; add it to the upcasters", null);
             }
             try {
                 data = Objects.requireNonNull(step.apply(data), "it returned null");
             } catch (RuntimeException e) {
-                throw new UpcastException(event, from, "has failed: " + e, e);
+                throw failure.of(from, "has failed: " + e, e);
             }
         }
-        return event.withData(target, data);
+        return data;
     }
 
     /// {@return a handler that upcasts events and passes them on}

@@ -13,6 +13,7 @@ import io.ridgeline.client.Position;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntConsumer;
 import java.util.function.IntPredicate;
@@ -26,6 +27,7 @@ public final class SessionPosition {
     private final Map<Integer, Mark> marks = new ConcurrentHashMap<>();
 
     private final AtomicLong ordinal = new AtomicLong();
+    private final AtomicInteger historyChanges = new AtomicInteger();
 
     /// The last event of one partition.
     static final class Mark {
@@ -62,6 +64,8 @@ public final class SessionPosition {
         Mark mark = marks.get(partition);
         if (mark == null) {
             onNewPartition.accept(partition);
+        } else if (Integer.compareUnsigned(mark.history, history) < 0) {
+            historyChanges.incrementAndGet();
         }
         if (mark == null || mark.history != history) {
             mark =
@@ -183,8 +187,17 @@ public final class SessionPosition {
     ///   repeated
     public boolean forget(Failure failure) {
         Integer partition = failure.partition();
-        return failure.code() == ErrorCode.HISTORY_MISMATCH
-                && partition != null
-                && marks.remove(partition) != null;
+        if (failure.code() != ErrorCode.HISTORY_MISMATCH
+                || partition == null
+                || marks.remove(partition) == null) {
+            return false;
+        }
+        historyChanges.incrementAndGet();
+        return true;
+    }
+
+    /// {@return how often this client has found that a partition has begun a new history}
+    public int historyChanges() {
+        return historyChanges.get();
     }
 }

@@ -12,11 +12,13 @@ import java.lang.annotation.Target;
 /// record Subscribed(@EventTag("course") String course, @EventTag("student") UUID student) {}
 /// ```
 ///
+/// In Kotlin, annotate a property of the primary constructor.
+///
 /// The value is a string, an integer, a boolean, a UUID, an enum, or a record with a single such
 /// component. A collection gives a tag for each element, and null gives none.
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
-@Target(ElementType.RECORD_COMPONENT)
+@Target({ElementType.RECORD_COMPONENT, ElementType.FIELD})
 public @interface EventTag {
     /// {@return the key of the tag}
     String value();

@@ -4,11 +4,13 @@ import io.ridgeline.client.Query;
 import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.Tag;
 import io.ridgeline.client.Upcasters;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -29,13 +31,15 @@ public final class EventTypes<E> {
     private final SortedMap<String, RecordType> byName;
     private final Map<Class<?>, RecordType> byRecord = new HashMap<>();
     private final Set<String> ignored;
-    private final Upcasters upcasters;
+
+    /// By type. Those without upcasters are missing.
+    private final Map<String, Upcasters> upcasters;
 
     private EventTypes(
             Class<E> root,
             SortedMap<String, RecordType> byName,
             Set<String> ignored,
-            Upcasters upcasters) {
+            Map<String, Upcasters> upcasters) {
         this.root = root;
         this.byName = byName;
         this.ignored = ignored;
@@ -51,11 +55,17 @@ public final class EventTypes<E> {
     public static <E> EventTypes<E> of(Class<E> sealed) {
         SortedMap<String, RecordType> byName = new TreeMap<>();
         collect(sealed, byName);
-        return new EventTypes<>(sealed, byName, Set.of(), Upcasters.builder().build());
+        return new EventTypes<>(sealed, byName, Set.of(), Map.of());
+    }
+
+    /// {@return whether a class can be the root or one of the records of [#of]} It is true for
+    /// records, abstract sealed types, and the final classes and objects of Kotlin.
+    public static boolean isEventClass(Class<?> type) {
+        return RecordType.accepts(type) || Shape.isChoice(type);
     }
 
     private static void collect(Class<?> type, Map<String, RecordType> byName) {
-        if (type.isRecord()) {
+        if (RecordType.accepts(type)) {
             RecordType found = RecordType.of(type);
             RecordType other = byName.put(found.name(), found);
             if (other != null && other.record() != type) {
@@ -63,13 +73,14 @@ public final class EventTypes<E> {
                         "%s and %s both have the type %s; give one of them another with @EventType"
                                 .formatted(other.record().getName(), type.getName(), found.name()));
             }
-        } else if (type.isInterface() && type.isSealed()) {
+        } else if (Shape.isChoice(type)) {
             for (Class<?> permitted : type.getPermittedSubclasses()) {
                 collect(permitted, byName);
             }
         } else {
             throw new IllegalArgumentException(
-                    type.getName() + " is neither a record nor a sealed interface");
+                    type.getName()
+                            + " is neither a record nor a sealed interface; in Kotlin, use data classes and objects, and a jvmTarget of 17 or later");
         }
     }
 
@@ -95,15 +106,52 @@ public final class EventTypes<E> {
     /// @throws IllegalArgumentException if the target of a type is not the
     ///   [schema][EventType#schema] of its record, so that new events would be upcast, too
     public EventTypes<E> upcasting(Upcasters steps) {
+        Map<String, Upcasters> byType = new HashMap<>();
         for (RecordType type : byName.values()) {
             int target = steps.targetOf(type.name());
             if (target != 0 && target != Math.max(1, type.schema())) {
                 throw new IllegalArgumentException(
                         "the upcasters convert %s to schema %d, so %s needs @EventType(schema = %d)"
                                 .formatted(type.name(), target, type.record().getName(), target));
+            } else if (target != 0) {
+                byType.put(type.name(), steps);
             }
         }
-        return new EventTypes<>(root, byName, ignored, steps);
+        return new EventTypes<>(root, byName, ignored, byType);
+    }
+
+    /// {@return a copy with the upcasters that others have for its records, and with the types that
+    /// the interfaces above it ignore} The nearest interface decides how a record is upcast.
+    ///
+    /// @throws IllegalArgumentException if two unrelated interfaces upcast a record differently
+    EventTypes<E> inheriting(Collection<EventTypes<?>> declared) {
+        Set<String> allIgnored = new HashSet<>(ignored);
+        declared.stream()
+                .filter(other -> other.root.isAssignableFrom(root))
+                .forEach(other -> allIgnored.addAll(other.ignored));
+        Map<String, Upcasters> byType = new HashMap<>();
+        for (RecordType type : byName.values()) {
+            List<EventTypes<?>> sources =
+                    declared.stream()
+                            .filter(other ->
+                                    other.byRecord.containsKey(type.record())
+                                            && other.upcasters.containsKey(type.name()))
+                            .toList();
+            for (EventTypes<?> source : sources) {
+                if (sources.stream()
+                        .anyMatch(other ->
+                                other != source && source.root.isAssignableFrom(other.root))) {
+                    continue;
+                }
+                Upcasters steps = Objects.requireNonNull(source.upcasters.get(type.name()));
+                if (!steps.equals(byType.computeIfAbsent(type.name(), name -> steps))) {
+                    throw new IllegalArgumentException(
+                            "several EventTypes have upcasters for %s; give them the same Upcasters, or declare the EventTypes of %s"
+                                    .formatted(type.record().getName(), root.getName()));
+                }
+            }
+        }
+        return new EventTypes<>(root, byName, allIgnored, byType);
     }
 
     /// {@return the sealed interface}
@@ -169,7 +217,17 @@ public final class EventTypes<E> {
         return type;
     }
 
-    Upcasters upcasters() {
-        return upcasters;
+    /// {@return the record of a type; null if there is none}
+    @Nullable RecordType named(String type) {
+        return byName.get(type);
+    }
+
+    boolean ignores(String type) {
+        return ignored.contains(type);
+    }
+
+    /// {@return the upcasters of a type; null if it has none}
+    @Nullable Upcasters upcastersOf(String type) {
+        return upcasters.get(type);
     }
 }

@@ -1,5 +1,6 @@
 package io.ridgeline.client.typed;
 
+import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.DeserializationFeature;
@@ -9,12 +10,18 @@ import com.fasterxml.jackson.databind.KeyDeserializer;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.cfg.MapperConfig;
+import com.fasterxml.jackson.databind.cfg.MutableConfigOverride;
 import com.fasterxml.jackson.databind.jsontype.PolymorphicTypeValidator;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.OffsetDateTime;
+import java.time.ZonedDateTime;
 
 /// JSON through Jackson 2.
+///
+/// Times keep their offset and zone, a number that does not fit its component is refused, and the
+/// enums of the other version of Jackson are read, or refused if they are ambiguous.
 ///
 /// A name in the JSON never loads a class, even if the mapper would allow it: default typing is
 /// off, and `@JsonTypeInfo` with class names and values of type `Class` are refused.
@@ -40,11 +47,25 @@ public final class Jackson2Mapping implements JsonMapping {
                 mapper.copy()
                         .deactivateDefaultTyping()
                         .setPolymorphicTypeValidator(new NoClassNames())
+                        .disable(DeserializationFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
+                        .disable(SerializationFeature.WRITE_DATES_WITH_CONTEXT_TIME_ZONE)
+                        .enable(SerializationFeature.WRITE_DATES_WITH_ZONE_ID)
+                        .addHandler(new Jackson2Checks.OtherNaming())
                         .registerModule(
                                 new SimpleModule(Jackson2Mapping.class.getName())
+                                        .setDeserializerModifier(new Jackson2Checks(this))
                                         .addDeserializer(Class.class, new NoClassValues<>())
                                         .addDeserializer(JavaType.class, new NoClassValues<>())
                                         .addKeyDeserializer(Class.class, new NoClassKeys()));
+        writeAsText(this.mapper.configOverride(OffsetDateTime.class));
+        writeAsText(this.mapper.configOverride(ZonedDateTime.class));
+    }
+
+    /// A timestamp has no offset.
+    private static void writeAsText(MutableConfigOverride type) {
+        if (type.getFormat() == null) {
+            type.setFormat(JsonFormat.Value.forShape(JsonFormat.Shape.STRING));
+        }
     }
 
     @Override
@@ -58,6 +79,7 @@ public final class Jackson2Mapping implements JsonMapping {
 
     @Override
     public <T> T read(byte[] json, Class<T> type) {
+        MissingProperties.startReport();
         try {
             return mapper.readValue(json, type);
         } catch (IOException e) {

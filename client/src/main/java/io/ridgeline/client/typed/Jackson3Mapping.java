@@ -1,5 +1,8 @@
 package io.ridgeline.client.typed;
 
+import com.fasterxml.jackson.annotation.JsonFormat;
+import java.time.OffsetDateTime;
+import java.time.ZonedDateTime;
 import tools.jackson.core.JsonParser;
 import tools.jackson.databind.DatabindContext;
 import tools.jackson.databind.DeserializationContext;
@@ -7,11 +10,16 @@ import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.KeyDeserializer;
 import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.cfg.DateTimeFeature;
+import tools.jackson.databind.cfg.MutableConfigOverride;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.jsontype.PolymorphicTypeValidator;
 import tools.jackson.databind.module.SimpleModule;
 
 /// JSON through Jackson 3.
+///
+/// Times keep their offset and zone, a number that does not fit its component is refused, and the
+/// enums of the other version of Jackson are read, or refused if they are ambiguous.
 ///
 /// A name in the JSON never loads a class, even if the mapper would allow it: default typing is
 /// off, and `@JsonTypeInfo` with class names and values of type `Class` are refused.
@@ -38,12 +46,26 @@ public final class Jackson3Mapping implements JsonMapping {
                 mapper.rebuild()
                         .deactivateDefaultTyping()
                         .polymorphicTypeValidator(new NoClassNames())
+                        .disable(DateTimeFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
+                        .disable(DateTimeFeature.WRITE_DATES_WITH_CONTEXT_TIME_ZONE)
+                        .enable(DateTimeFeature.WRITE_DATES_WITH_ZONE_ID)
+                        .withConfigOverride(OffsetDateTime.class, Jackson3Mapping::writeAsText)
+                        .withConfigOverride(ZonedDateTime.class, Jackson3Mapping::writeAsText)
+                        .addHandler(new Jackson3Checks.OtherNaming())
+                        .addModule(Jackson3Checks.module(this))
                         .addModule(
                                 new SimpleModule(Jackson3Mapping.class.getName())
                                         .addDeserializer(Class.class, new NoClassValues<>())
                                         .addDeserializer(JavaType.class, new NoClassValues<>())
                                         .addKeyDeserializer(Class.class, new NoClassKeys()))
                         .build();
+    }
+
+    /// A timestamp has no offset.
+    private static void writeAsText(MutableConfigOverride type) {
+        if (type.getFormat() == null) {
+            type.setFormat(JsonFormat.Value.forShape(JsonFormat.Shape.STRING));
+        }
     }
 
     @Override
@@ -53,6 +75,7 @@ public final class Jackson3Mapping implements JsonMapping {
 
     @Override
     public <T> T read(byte[] json, Class<T> type) {
+        MissingProperties.startReport();
         return mapper.readValue(json, type);
     }
 

@@ -3,10 +3,11 @@ package io.ridgeline.client.typed;
 import io.ridgeline.client.Aggregate;
 import io.ridgeline.client.Aggregates;
 import io.ridgeline.client.CommandResult;
-import io.ridgeline.client.SnapshotCodec;
+import io.ridgeline.client.internal.Digests;
+import io.ridgeline.client.internal.ShapedCodec;
 import java.util.List;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
+import java.util.function.UnaryOperator;
 
 /// [Aggregates] whose events are records. It has the same cache, guarantees and exceptions, and
 /// also throws [EventMappingException]. Thread-safe; keep one for the whole application.
@@ -16,29 +17,26 @@ import org.jspecify.annotations.Nullable;
 public final class TypedAggregates<S, E> {
     private final TypedEvents<E> events;
     private final Aggregates<S> aggregates;
-    private final @Nullable CommandId commandId;
 
-    private TypedAggregates(
-            TypedEvents<E> events, Aggregates<S> aggregates, @Nullable CommandId commandId) {
+    private TypedAggregates(TypedEvents<E> events, Aggregates<S> aggregates) {
         this.events = events;
         this.aggregates = aggregates;
-        this.commandId = commandId;
     }
 
-    /// {@return the latest state of a stream whose partition key is its name}
+    /// {@return the latest state of a stream under its [default key][Builder#partitionKey]}
     public Aggregate<S> load(String stream) {
         return aggregates.load(stream);
     }
 
     /// {@return the latest state of a stream}
     ///
-    /// @param partitionKey the key that it is written with; empty for the stream
+    /// @param partitionKey the key that it is written with; empty for the default
     public Aggregate<S> load(String stream, String partitionKey) {
         return aggregates.load(stream, partitionKey);
     }
 
-    /// Runs a command on a stream whose partition key is its name, like [#execute(String, String,
-    /// Function)].
+    /// Runs a command on a stream under its [default key][Builder#partitionKey], like
+    /// [#execute(String, String, Function)].
     ///
     /// @return the new state and events
     public TypedResult<S, E> execute(
@@ -46,31 +44,19 @@ public final class TypedAggregates<S, E> {
         return execute(stream, "", decide);
     }
 
-    /// Runs a command, like [Aggregates#execute(String, String, Function)].
+    /// Runs a command: loads the state, decides, and appends unless the stream has changed. It
+    /// applies the events before it sends them, so nothing is stored if that throws. See
+    /// [Aggregates#execute(String, String, Function)] for conflicts and exceptions.
     ///
-    /// @param partitionKey the key that the stream is written with; empty for the stream
+    /// @param partitionKey the key that the stream is written with; empty for the default
     /// @param decide returns the events to append, possibly none, or throws an exception to refuse
     ///   the command. It may be called several times, so it must have no side effects
     /// @return the new state and events
     public TypedResult<S, E> execute(
             String stream, String partitionKey, Function<S, ? extends List<? extends E>> decide) {
-        return commandId == null
-                ? run(stream, partitionKey, decide)
-                : commandId.runOnce(
-                        events.client(),
-                        stream,
-                        partitionKey,
-                        () -> run(stream, partitionKey, decide),
-                        () -> load(stream, partitionKey).state());
-    }
-
-    private TypedResult<S, E> run(
-            String stream, String partitionKey, Function<S, ? extends List<? extends E>> decide) {
         CommandResult<S> result =
                 aggregates.execute(
-                        stream,
-                        partitionKey,
-                        state -> events.encodeAll(stream, commandId, decide.apply(state)));
+                        stream, partitionKey, state -> events.encodeAll(decide.apply(state)));
         return new TypedResult<>(
                 result.aggregate().state(), events.decodeAll(result.events()), result.append());
     }
@@ -81,7 +67,7 @@ public final class TypedAggregates<S, E> {
     ///
     /// @param id unique among the commands on a stream, such as a request's `Idempotency-Key`
     public TypedAggregates<S, E> withCommandId(String id) {
-        return new TypedAggregates<>(events, aggregates, new CommandId(id));
+        return new TypedAggregates<>(events, aggregates.withCommandId(id));
     }
 
     /// Forgets all states, so that the next commands read their streams again.
@@ -108,11 +94,18 @@ public final class TypedAggregates<S, E> {
         ///
         /// @param state its class, whose name is a part of the format, and must differ between all
         ///   aggregates of a stream
-        /// @param formatVersion raise it whenever the state or the way to build it changes
+        /// @param formatVersion raise it whenever the code that builds the state changes. A change
+        ///   of the components of the state or of its events is noticed without that
         public Builder<S, E> snapshots(Class<S> state, int formatVersion) {
+            String shape = Digests.of(new Shape(state).text());
             builder.snapshots(
                     state.getName() + "/" + formatVersion,
-                    new SnapshotCodec<>() {
+                    new ShapedCodec<>() {
+                        @Override
+                        public String shape() {
+                            return shape;
+                        }
+
                         @Override
                         public byte[] encode(S value) {
                             return json.write(value);
@@ -129,6 +122,12 @@ public final class TypedAggregates<S, E> {
         /// See [Aggregates.Builder#snapshotEvery].
         public Builder<S, E> snapshotEvery(int count) {
             builder.snapshotEvery(count);
+            return this;
+        }
+
+        /// See [Aggregates.Builder#partitionKey].
+        public Builder<S, E> partitionKey(UnaryOperator<String> keyOfStream) {
+            builder.partitionKey(keyOfStream);
             return this;
         }
 
@@ -158,7 +157,7 @@ public final class TypedAggregates<S, E> {
 
         /// {@return the aggregates, with an empty cache}
         public TypedAggregates<S, E> build() {
-            return new TypedAggregates<>(events, builder.build(), null);
+            return new TypedAggregates<>(events, builder.build());
         }
     }
 }

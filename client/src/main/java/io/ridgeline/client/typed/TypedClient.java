@@ -72,6 +72,8 @@ public final class TypedClient {
     }
 
     /// {@return the events of a sealed interface, with the types that were declared for it, if any}
+    /// Otherwise, its records are upcast as under the other declared interfaces, and it ignores the
+    /// same types as the interfaces above it.
     ///
     /// @param <E> the sealed interface
     /// @throws IllegalArgumentException if [EventTypes#of] refuses it
@@ -80,7 +82,7 @@ public final class TypedClient {
         return events(
                 isDeclared(sealed)
                         ? (EventTypes<E>) Objects.requireNonNull(declared.get(sealed))
-                        : EventTypes.of(sealed));
+                        : EventTypes.of(sealed).inheriting(declared.values()));
     }
 
     /// {@return whether this client was given the types of a sealed interface}

@@ -5,7 +5,6 @@ import io.ridgeline.client.Decisions;
 import io.ridgeline.client.Query;
 import java.util.List;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /// [Decisions] whose events are records, with [tags][EventTag] from their components. It has the
 /// same guarantees and exceptions, and also throws [EventMappingException]. Immutable and
@@ -15,19 +14,11 @@ import org.jspecify.annotations.Nullable;
 /// @param <E> the sealed interface of the events
 public final class TypedDecisions<S, E> {
     private final TypedEvents<E> events;
-    private final String partitionKey;
     private final Decisions<S> decisions;
-    private final @Nullable CommandId commandId;
 
-    TypedDecisions(
-            TypedEvents<E> events,
-            String partitionKey,
-            Decisions<S> decisions,
-            @Nullable CommandId commandId) {
+    TypedDecisions(TypedEvents<E> events, Decisions<S> decisions) {
         this.events = events;
-        this.partitionKey = partitionKey;
         this.decisions = decisions;
-        this.commandId = commandId;
     }
 
     /// {@return the state after all matches of a query that were appended before the call}
@@ -35,7 +26,9 @@ public final class TypedDecisions<S, E> {
         return decisions.load(query);
     }
 
-    /// Runs a command, like [Decisions#execute].
+    /// Runs a command: reads the matches of a query, decides, and appends unless there are new
+    /// ones. It applies the events that match before it sends them, so nothing is stored if that
+    /// throws. See [Decisions#execute] for conflicts and exceptions.
     ///
     /// @param query selects all events that the decision depends on; see [EventTypes#query]
     /// @param stream the stream of the new events
@@ -44,23 +37,8 @@ public final class TypedDecisions<S, E> {
     /// @return the new state and events
     public TypedResult<S, E> execute(
             Query query, String stream, Function<S, ? extends List<? extends E>> decide) {
-        return commandId == null
-                ? run(query, stream, decide)
-                : commandId.runOnce(
-                        events.client(),
-                        stream,
-                        partitionKey,
-                        () -> run(query, stream, decide),
-                        () -> load(query));
-    }
-
-    private TypedResult<S, E> run(
-            Query query, String stream, Function<S, ? extends List<? extends E>> decide) {
         DecisionResult<S> result =
-                decisions.execute(
-                        query,
-                        stream,
-                        state -> events.encodeAll(stream, commandId, decide.apply(state)));
+                decisions.execute(query, stream, state -> events.encodeAll(decide.apply(state)));
         return new TypedResult<>(
                 result.state(), events.decodeAll(result.events()), result.append());
     }
@@ -71,12 +49,11 @@ public final class TypedDecisions<S, E> {
     ///
     /// @param id unique among the commands on a stream, such as a request's `Idempotency-Key`
     public TypedDecisions<S, E> withCommandId(String id) {
-        return new TypedDecisions<>(events, partitionKey, decisions, new CommandId(id));
+        return new TypedDecisions<>(events, decisions.withCommandId(id));
     }
 
     /// {@return a copy with another [limit of attempts][Decisions#withAttemptsMax]}
     public TypedDecisions<S, E> withAttemptsMax(int count) {
-        return new TypedDecisions<>(
-                events, partitionKey, decisions.withAttemptsMax(count), commandId);
+        return new TypedDecisions<>(events, decisions.withAttemptsMax(count));
     }
 }

@@ -1,6 +1,5 @@
 package io.ridgeline.client.typed;
 
-import io.ridgeline.api.forms.ReservedNames;
 import io.ridgeline.client.Append;
 import io.ridgeline.client.Correlation;
 import io.ridgeline.client.EventData;
@@ -9,12 +8,9 @@ import io.ridgeline.client.GroupHandler;
 import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Tag;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
-import org.jspecify.annotations.Nullable;
 
 /// Appends and reads the records of one sealed interface. Immutable and thread-safe.
 ///
@@ -23,11 +19,13 @@ public final class TypedEvents<E> {
     private final RidgelineClient client;
     private final JsonMapping json;
     private final EventTypes<E> types;
+    private final RecordCodec<E> codec;
 
     TypedEvents(RidgelineClient client, JsonMapping json, EventTypes<E> types) {
         this.client = client;
         this.json = json;
         this.types = types;
+        codec = new RecordCodec<>(json, types);
     }
 
     /// {@return the types, which also build queries}
@@ -43,7 +41,7 @@ public final class TypedEvents<E> {
     /// @return the builder
     public <S> TypedAggregates.Builder<S, E> aggregates(S initial, BiFunction<S, E, S> evolve) {
         return new TypedAggregates.Builder<>(
-                this, json, client.aggregates(initial, decoding(evolve)));
+                this, json, client.aggregates(initial, new RecordFold<>(codec, evolve)));
     }
 
     /// {@return the loop that decides by query}
@@ -55,17 +53,7 @@ public final class TypedEvents<E> {
     public <S> TypedDecisions<S, E> decisions(
             String partitionKey, S initial, BiFunction<S, E, S> evolve) {
         return new TypedDecisions<>(
-                this,
-                partitionKey,
-                client.key(partitionKey).decisions(initial, decoding(evolve)),
-                null);
-    }
-
-    private <S> BiFunction<S, RecordedEvent, S> decoding(BiFunction<S, E, S> evolve) {
-        return (state, recorded) -> {
-            Optional<E> event = decode(recorded);
-            return event.isPresent() ? evolve.apply(state, event.get()) : state;
-        };
+                this, client.key(partitionKey).decisions(initial, new RecordFold<>(codec, evolve)));
     }
 
     /// {@return a transaction with some events, which can get conditions before it is sent}
@@ -109,91 +97,38 @@ public final class TypedEvents<E> {
     /// {@return an event with a new id, and the type, schema, tags and JSON of a record} Its
     /// metadata has this thread's [cause and trace context][Correlation].
     ///
-    /// @throws EventMappingException if the record cannot be written, or its JSON cannot be read
+    /// @throws EventMappingException if the record cannot be written, or would lose data on its way
+    ///   back
     public EventData encode(E event) {
         RecordType type = types.typeOf(event);
-        byte[] data;
-        try {
-            data = json.write(event);
-            // An event that cannot be read would block its stream for good.
-            json.read(data, type.record());
-        } catch (RuntimeException e) {
-            throw new EventMappingException(
-                    "cannot convert %s to JSON and back: %s"
-                            .formatted(type.record().getName(), e.getMessage()),
-                    e);
-        }
-        EventData encoded = EventData.of(type.name(), "", data).withSchemaId(type.schema());
+        EventData encoded =
+                EventData.of(type.name(), "", codec.write(event)).withSchemaId(type.schema());
         for (Tag tag : type.tagsOf(event)) {
             encoded = encoded.withTag(tag.key(), tag.value());
         }
         return Correlation.addTo(encoded);
     }
 
-    RidgelineClient client() {
-        return client;
+    RecordCodec<E> codec() {
+        return codec;
     }
 
-    /// @param command from which the ids are derived; null for new ids
-    List<EventData> encodeAll(
-            String stream, @Nullable CommandId command, List<? extends E> events) {
-        List<EventData> encoded = new ArrayList<>(events.size());
-        for (E event : events) {
-            EventData next = encode(event);
-            encoded.add(
-                    command == null ? next : next.withId(command.eventId(stream, encoded.size())));
-        }
-        return encoded;
+    List<EventData> encodeAll(List<? extends E> events) {
+        return events.stream().map(this::encode).toList();
     }
 
     /// {@return the record of a stored event} It is empty for an [ignored][EventTypes#ignoring]
     /// type, and for those of the system, such as the placeholder of an erased event.
     ///
-    /// @throws EventMappingException if its type is unknown, or its JSON does not fit the record
+    /// @throws EventMappingException if its type is unknown, if its JSON does not fit the record,
+    ///   or if it has a [newer schema][EventType#readsUpTo] and lacks a component
     /// @throws io.ridgeline.client.UpcastException if an upcaster is missing or fails
     public Optional<E> decode(RecordedEvent stored) {
-        RecordType type =
-                stored.type().startsWith(ReservedNames.PREFIX) ? null : types.find(stored);
-        if (type == null) {
-            return Optional.empty();
-        }
-        RecordedEvent event = types.upcasters().upcast(stored);
-        int schema = event.schemaId() == 0 ? 1 : event.schemaId();
-        if (Integer.compareUnsigned(schema, type.schema()) < 0) {
-            throw unreadable(
-                    event,
-                    type,
-                    "it has schema %d, and the record %d; add an upcaster with EventTypes.upcasting"
-                            .formatted(schema, type.schema()),
-                    null);
-        }
-        ByteBuffer data = event.data();
-        byte[] bytes = new byte[data.remaining()];
-        data.get(bytes);
-        Optional<Object> read;
-        try {
-            read = Optional.ofNullable(json.read(bytes, type.record()));
-        } catch (RuntimeException e) {
-            throw unreadable(event, type, String.valueOf(e.getMessage()), e);
-        }
-        return Optional.of(
-                types.root()
-                        .cast(
-                                read.orElseThrow(
-                                        () -> unreadable(event, type, "its data is null", null))));
+        return codec.read(stored);
     }
 
     /// {@return the records of some events, without those that [#decode] passes over}
     public List<E> decodeAll(List<RecordedEvent> stored) {
         return stored.stream().flatMap(event -> decode(event).stream()).toList();
-    }
-
-    private static EventMappingException unreadable(
-            RecordedEvent event, RecordType type, String reason, @Nullable Throwable cause) {
-        return new EventMappingException(
-                "cannot read version %d of stream %s as %s: %s"
-                        .formatted(
-                                event.version(), event.stream(), type.record().getName(), reason),
-                cause);
     }
 }

@@ -17,6 +17,7 @@ import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.SnapshotCodec;
 import io.ridgeline.client.Source;
 import io.ridgeline.client.StreamPage;
+import io.ridgeline.client.typed.EventType;
 import io.ridgeline.client.typed.TypedAggregates;
 import io.ridgeline.client.typed.TypedClient;
 import io.ridgeline.it.events.TextCodec;
@@ -27,11 +28,16 @@ import io.ridgeline.it.process.TestEnvironment;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
@@ -127,11 +133,13 @@ class SnapshotsIT {
     void aLoadAppliesOnlyTheEventsAfterTheNewestSnapshot() {
         write("a-1", "", "1234567");
         awaitSnapshots("a-1", "123456");
+        RecordedEvent last = admin.read(Source.stream("a-1")).from(5).first().orElseThrow();
 
         assertThat(admin.read(Source.stream("$snapshot/a-1")).first().orElseThrow().metadataText())
                 .as("the stored format")
                 .isEqualTo(
-                        "{\"format\":\"1\",\"version\":5,\"firstVersion\":0,\"erasureNotices\":0,\"skippedEvents\":0}");
+                        "{\"format\":\"1\",\"version\":5,\"firstVersion\":0,\"erasureNotices\":0,\"skippedEvents\":0,\"lastId\":\"%s\",\"lastOrdinal\":\"%s\",\"state\":\"55c8e12d5e45d4b4\"}"
+                                .formatted(last.id(), last.ordinal()));
         assertThat(load(texts("1"), "a-1")).isEqualTo("1234567 1");
         applied.set(0);
         assertThat(texts("1").build().execute("a-1", _ -> List.of(event("8"))).aggregate().state())
@@ -230,6 +238,83 @@ class SnapshotsIT {
 
         sums.clearCache();
         assertThat(sums.load("a-5").state()).isEqualTo(new Sum(7));
+    }
+
+    @EventType(value = "Added", schema = 2)
+    record AddedLater(int amount, String currency) {}
+
+    private <S> TypedAggregates<S, Event> typed(
+            Class<S> state, S initial, BiFunction<S, Integer, S> add) {
+        return TypedClient.of(writer)
+                .events(Event.class)
+                .aggregates(initial, (before, event) -> add.apply(before, ((Added) event).amount()))
+                .snapshots(state, 1)
+                .snapshotEvery(2)
+                .build();
+    }
+
+    @Test
+    void aStateWithAnEventOfANewerSchemaGetsNoSnapshot() {
+        TypedClient.of(writer)
+                .events(AddedLater.class)
+                .append("a-9", List.of(new AddedLater(3, "EUR")))
+                .send();
+        TypedAggregates<Sum, Event> sums =
+                typed(Sum.class, new Sum(0), (sum, amount) -> new Sum(sum.total() + amount));
+
+        for (int total = 4; total < 8; total++) {
+            assertThat(sums.execute("a-9", _ -> List.of(new Added(1))).state().total())
+                    .isEqualTo(total);
+        }
+        settle();
+        assertThat(snapshots("a-9", "")).isEmpty();
+    }
+
+    record Arrivals(Set<Integer> inOrder) {
+        Arrivals plus(int amount) {
+            Set<Integer> more = new LinkedHashSet<>(inOrder);
+            more.add(amount);
+            return new Arrivals(more);
+        }
+    }
+
+    @Test
+    void aStateThatLosesItsOrderGetsNoSnapshotAndAWarningOnceAMinute() {
+        TypedAggregates<Arrivals, Event> arrivals =
+                typed(Arrivals.class, new Arrivals(Set.of()), Arrivals::plus);
+        Instant start = Instant.now();
+        try (ClientWarnings warnings = new ClientWarnings()) {
+            for (int seconds : List.of(0, 59, 60)) {
+                writer.useClock(InstantSource.fixed(start.plusSeconds(seconds)));
+                arrivals.execute("a-10", _ -> List.of(new Added(2), new Added(1)));
+
+                assertThat(warnings.count("state.inOrder has another value, class or order"))
+                        .isEqualTo(1 + seconds / 60);
+            }
+        } finally {
+            writer.useClock(InstantSource.system());
+        }
+        settle();
+        assertThat(snapshots("a-10", "")).isEmpty();
+    }
+
+    @Test
+    void aSnapshotThatDecodesToAnotherStateIsNotUsed() {
+        write("a-11", "", "123");
+        SnapshotCodec<String> changed =
+                new SnapshotCodec<>() {
+                    @Override
+                    public byte[] encode(String state) {
+                        return TEXT.encode(" " + state);
+                    }
+
+                    @Override
+                    public String decode(byte[] bytes) {
+                        return TEXT.decode(bytes).substring(1);
+                    }
+                };
+
+        assertThat(load(texts("1").snapshots("1", changed), "a-11")).isEqualTo("123 3");
     }
 
     @Test

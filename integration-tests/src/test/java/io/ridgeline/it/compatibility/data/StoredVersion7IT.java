@@ -96,6 +96,10 @@ class StoredVersion7IT {
     }
 
     private static void checkSnapshot(RidgelineClient client) {
+        assertThat(
+                        client.read(Source.stream("$snapshot/" + LEDGER)).stream()
+                                .map(RecordedEvent::dataText))
+                .containsExactly("01234567");
         List<Long> applied = new ArrayList<>();
         String state =
                 Version7Workload.ledgers(
@@ -107,7 +111,9 @@ class StoredVersion7IT {
                         .load(LEDGER)
                         .state();
         assertThat(state).isEqualTo("0123456789");
-        assertThat(applied).as("the events after the snapshot").containsExactly(8L, 9L);
+        assertThat(applied)
+                .as("the snapshot does not name its last event, so it is not used")
+                .hasSize(10);
     }
 
     /// A node that did not find the marks of the release would store them again.

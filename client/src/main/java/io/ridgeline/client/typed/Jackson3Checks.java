@@ -1,0 +1,256 @@
+package io.ridgeline.client.typed;
+
+import com.fasterxml.jackson.annotation.JsonAnySetter;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.ridgeline.client.typed.MissingProperties.Gap;
+import java.lang.reflect.Array;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.databind.BeanDescription;
+import tools.jackson.databind.DeserializationConfig;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.KeyDeserializer;
+import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.deser.BeanDeserializerBuilder;
+import tools.jackson.databind.deser.DeserializationProblemHandler;
+import tools.jackson.databind.deser.SettableBeanProperty;
+import tools.jackson.databind.deser.ValueDeserializerModifier;
+import tools.jackson.databind.deser.ValueInstantiator;
+import tools.jackson.databind.deser.bean.PropertyValueBuffer;
+import tools.jackson.databind.deser.std.DelegatingDeserializer;
+import tools.jackson.databind.ext.jdk8.OptionalDoubleDeserializer;
+import tools.jackson.databind.ext.jdk8.OptionalIntDeserializer;
+import tools.jackson.databind.ext.jdk8.OptionalLongDeserializer;
+import tools.jackson.databind.module.SimpleModule;
+import tools.jackson.databind.type.ArrayType;
+import tools.jackson.databind.util.TokenBuffer;
+
+/// Makes Jackson 3 refuse numbers that do not fit, read the enums of Jackson 2, and report
+/// [MissingProperties]. [Jackson2Checks] is its twin, since the two versions share no types.
+final class Jackson3Checks extends ValueDeserializerModifier {
+    private final JsonMapping json;
+
+    /// @param json the mapping that gets these checks
+    Jackson3Checks(JsonMapping json) {
+        this.json = json;
+    }
+
+    @Override
+    public BeanDeserializerBuilder updateBuilder(
+            DeserializationConfig config,
+            BeanDescription.Supplier bean,
+            BeanDeserializerBuilder builder) {
+        ValueInstantiator creator = builder.getValueInstantiator();
+        if (creator != null && creator.canCreateFromObjectWith()) {
+            builder.setValueInstantiator(new ReportingCreator(creator));
+        }
+        return builder;
+    }
+
+    @Override
+    public ValueDeserializer<?> modifyDeserializer(
+            DeserializationConfig config,
+            BeanDescription.Supplier bean,
+            ValueDeserializer<?> found) {
+        return checkingNumbers(bean.getBeanClass(), found);
+    }
+
+    @Override
+    public ValueDeserializer<?> modifyArrayDeserializer(
+            DeserializationConfig config,
+            ArrayType type,
+            BeanDescription.Supplier bean,
+            ValueDeserializer<?> found) {
+        return checkingNumbers(type.getRawClass(), found);
+    }
+
+    /// {@return a module with the checks} Jackson 3 passes no optional numbers to a modifier.
+    @SuppressWarnings("unchecked") // Each reads its own class.
+    static SimpleModule module(JsonMapping json) {
+        SimpleModule module = new SimpleModule(Jackson3Checks.class.getName());
+        for (ValueDeserializer<?> reader :
+                List.of(
+                        new OptionalIntDeserializer(),
+                        new OptionalLongDeserializer(),
+                        new OptionalDoubleDeserializer())) {
+            module.addDeserializer((Class<Object>) reader.handledType(), new Numbers(reader));
+        }
+        return module.setDeserializerModifier(new Jackson3Checks(json));
+    }
+
+    /// An application's own deserializer may convert on purpose, such as euros to cents.
+    private static ValueDeserializer<?> checkingNumbers(Class<?> type, ValueDeserializer<?> found) {
+        return StoredNumbers.CHECKED.contains(type) && isJacksons(found)
+                ? new Numbers(found)
+                : found;
+    }
+
+    private static boolean isJacksons(Object deserializer) {
+        return deserializer.getClass().getName().startsWith("tools.jackson.");
+    }
+
+    @Override
+    public ValueDeserializer<?> modifyEnumDeserializer(
+            DeserializationConfig config,
+            JavaType type,
+            BeanDescription.Supplier bean,
+            ValueDeserializer<?> found) {
+        return isJacksons(found)
+                ? new Constants(found, new EnumForms(type.getRawClass(), json))
+                : found;
+    }
+
+    @Override
+    public KeyDeserializer modifyKeyDeserializer(
+            DeserializationConfig config, JavaType type, KeyDeserializer found) {
+        if (!type.isEnumType() || !isJacksons(found)) {
+            return found;
+        }
+        EnumForms forms = new EnumForms(type.getRawClass(), json);
+        return new KeyDeserializer() {
+            @Override
+            public Object deserializeKey(String key, DeserializationContext context) {
+                Object constant = forms.constantOf(key);
+                return constant == null ? found.deserializeKey(key, context) : constant;
+            }
+        };
+    }
+
+    /// Reports the parameters of a constructor that the JSON lacks.
+    private static final class ReportingCreator extends ValueInstantiator.Delegating {
+        ReportingCreator(ValueInstantiator creator) {
+            super(creator);
+        }
+
+        @Override
+        public ValueInstantiator createContextual(
+                DeserializationContext context, BeanDescription.Supplier bean) {
+            return new ReportingCreator(delegate().createContextual(context, bean));
+        }
+
+        @Override
+        public Object createFromObjectWith(
+                DeserializationContext context,
+                SettableBeanProperty[] properties,
+                PropertyValueBuffer found) {
+            List<String> missing = new ArrayList<>();
+            boolean isAll = true;
+            for (SettableBeanProperty property : properties) {
+                if (property != null && found.hasParameter(property)) {
+                    isAll = false;
+                } else if (property != null && isStored(property)) {
+                    missing.add(property.getName());
+                }
+            }
+            if (!missing.isEmpty()) {
+                String pointer = context.getParser().streamReadContext().pathAsPointer().toString();
+                MissingProperties.report(new Gap(pointer, getValueClass(), missing, isAll));
+            }
+            return super.createFromObjectWith(context, properties, found);
+        }
+
+        private static boolean isStored(SettableBeanProperty property) {
+            return !property.isIgnorable()
+                    && property.getInjectableValueId() == null
+                    && property.getAnnotation(JsonAnySetter.class) == null
+                    && property.getAnnotation(JsonUnwrapped.class) == null;
+        }
+    }
+
+    /// Reports a property of a class with setters if the JSON has it under another naming.
+    static final class OtherNaming extends DeserializationProblemHandler {
+        @Override
+        public boolean handleUnknownProperty(
+                DeserializationContext context,
+                JsonParser parser,
+                ValueDeserializer<?> reader,
+                Object bean,
+                String name) {
+            Collection<Object> known = reader.getKnownPropertyNames();
+            var parent = parser.streamReadContext().pathAsPointer().head();
+            if (known != null && parent != null) {
+                List<String> similar =
+                        known.stream()
+                                .map(String::valueOf)
+                                .filter(it -> RecordReading.isSameName(it, name))
+                                .toList();
+                MissingProperties.report(
+                        new Gap(parent.toString(), reader.handledType(), similar, false));
+            }
+            return false;
+        }
+    }
+
+    private static final class Numbers extends DelegatingDeserializer {
+        Numbers(ValueDeserializer<?> reader) {
+            super(reader);
+        }
+
+        @Override
+        protected ValueDeserializer<?> newDelegatingInstance(ValueDeserializer<?> reader) {
+            return new Numbers(reader);
+        }
+
+        @Override
+        public @Nullable Object deserialize(JsonParser parser, DeserializationContext context) {
+            if (parser.hasToken(JsonToken.START_ARRAY) && handledType().isArray()) {
+                return readArray(context.bufferAsCopyOfValue(parser), context);
+            }
+            // These tokens are complete, so the parser stays on them.
+            boolean isNumber = parser.currentToken() != null && parser.currentToken().isNumeric();
+            Object read = super.deserialize(parser, context);
+            if (isNumber) {
+                check(parser, read);
+            }
+            return read;
+        }
+
+        private Object readArray(TokenBuffer copy, DeserializationContext context) {
+            try (JsonParser elements = copy.asParserOnFirstToken(context);
+                    JsonParser again = copy.asParserOnFirstToken(context)) {
+                Object array = super.deserialize(elements, context);
+                for (int i = 0; i < Array.getLength(array); i++) {
+                    if (again.nextToken().isNumeric()) {
+                        check(again, Array.get(array, i));
+                    }
+                }
+                return array;
+            }
+        }
+
+        private static void check(JsonParser number, @Nullable Object read) {
+            boolean isInteger = number.hasToken(JsonToken.VALUE_NUMBER_INT);
+            if (!isInteger || !(read instanceof Integer || read instanceof Long)) {
+                StoredNumbers.requireFit(number.getString(), isInteger, read);
+            }
+        }
+    }
+
+    private static final class Constants extends DelegatingDeserializer {
+        private final EnumForms forms;
+
+        Constants(ValueDeserializer<?> reader, EnumForms forms) {
+            super(reader);
+            this.forms = forms;
+        }
+
+        @Override
+        protected ValueDeserializer<?> newDelegatingInstance(ValueDeserializer<?> reader) {
+            return new Constants(reader, forms);
+        }
+
+        @Override
+        public @Nullable Object deserialize(JsonParser parser, DeserializationContext context) {
+            Object constant =
+                    parser.hasToken(JsonToken.VALUE_STRING)
+                            ? forms.constantOf(parser.getString())
+                            : null;
+            return constant == null ? super.deserialize(parser, context) : constant;
+        }
+    }
+}

@@ -1,0 +1,62 @@
+package io.ridgeline.client.typed;
+
+import com.fasterxml.jackson.annotation.JsonAlias;
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import io.ridgeline.client.internal.Libraries;
+import io.ridgeline.client.internal.ValueFields;
+import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Field;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// Reads the annotations that Jackson 2 and 3 share. An application may have neither.
+final class JacksonAnnotations {
+    private static final boolean IS_PRESENT =
+            Libraries.has("com.fasterxml.jackson.annotation.JsonIgnore");
+
+    private JacksonAnnotations() {}
+
+    /// {@return whether a class names a property as an alias, or as one to ignore}
+    static boolean isKnown(Class<?> owner, String property) {
+        return IS_PRESENT && (Loaded.ignores(owner, property) || Loaded.hasAlias(owner, property));
+    }
+
+    /// {@return whether the application has said that a field is not to be stored}
+    static boolean isIgnored(Field field) {
+        return IS_PRESENT && Loaded.isIgnored(field);
+    }
+
+    /// Loaded only if the annotations are there.
+    private static final class Loaded {
+        static boolean ignores(Class<?> owner, String property) {
+            JsonIgnoreProperties ignored = owner.getAnnotation(JsonIgnoreProperties.class);
+            return ignored != null && List.of(ignored.value()).contains(property);
+        }
+
+        static boolean hasAlias(Class<?> owner, String property) {
+            // Kotlin annotates the parameter of the constructor.
+            return Stream.<AnnotatedElement>concat(
+                            ValueFields.of(owner).stream(),
+                            Arrays.stream(owner.getDeclaredConstructors())
+                                    .flatMap(each -> Arrays.stream(each.getParameters())))
+                    .map(element -> element.getAnnotation(JsonAlias.class))
+                    .anyMatch(alias -> alias != null && List.of(alias.value()).contains(property));
+        }
+
+        static boolean isIgnored(Field field) {
+            Class<?> owner = field.getDeclaringClass();
+            return field.isAnnotationPresent(JsonIgnore.class)
+                    || ignores(owner, field.getName())
+                    || Arrays.stream(owner.getDeclaredMethods())
+                            .filter(method -> method.isAnnotationPresent(JsonIgnore.class))
+                            .anyMatch(method ->
+                                    Stream.of("", "get", "is")
+                                            .anyMatch(prefix ->
+                                                    method.getName()
+                                                            .equalsIgnoreCase(
+                                                                    prefix + field.getName())));
+        }
+    }
+}

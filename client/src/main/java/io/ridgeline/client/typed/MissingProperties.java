@@ -1,0 +1,57 @@
+package io.ridgeline.client.typed;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Collects the properties that Jackson has not found during one read. The collector belongs to the
+/// thread, so it also works through a [JsonMapping] that wraps one of ours.
+final class MissingProperties {
+    private static final ThreadLocal<@Nullable MissingProperties> CURRENT = new ThreadLocal<>();
+
+    /// The properties that one JSON object lacks.
+    ///
+    /// @param pointer the JSON pointer of the object
+    /// @param owner the class that it was read as
+    /// @param isAll whether the class has no other properties
+    record Gap(String pointer, Class<?> owner, List<String> names, boolean isAll) {}
+
+    private final List<Gap> gaps = new ArrayList<>();
+    private boolean isReported;
+
+    /// {@return the result of a read, whose gaps this collector gets}
+    <T> T during(Supplier<T> read) {
+        MissingProperties outer = CURRENT.get();
+        CURRENT.set(this);
+        try {
+            return read.get();
+        } finally {
+            CURRENT.set(outer);
+        }
+    }
+
+    /// Says that the mapping of the current read reports its gaps.
+    static void startReport() {
+        MissingProperties current = CURRENT.get();
+        if (current != null) {
+            current.isReported = true;
+        }
+    }
+
+    static void report(Gap gap) {
+        MissingProperties current = CURRENT.get();
+        if (current != null && !gap.names().isEmpty()) {
+            current.gaps.add(gap);
+        }
+    }
+
+    /// {@return whether the mapping reports gaps} Only those of Jackson do.
+    boolean isReported() {
+        return isReported;
+    }
+
+    List<Gap> gaps() {
+        return gaps;
+    }
+}

@@ -1,0 +1,165 @@
+package io.ridgeline.client.typed;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import io.ridgeline.client.internal.ValueFields;
+import io.ridgeline.client.typed.MissingProperties.Gap;
+import java.lang.reflect.Field;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiPredicate;
+import org.jspecify.annotations.Nullable;
+
+/// A record as a mapping has read it, and the evidence of whether the JSON was that record's.
+/// Mappers ignore unknown properties and fill in missing ones, so they read almost any object.
+final class RecordReading {
+    private final JsonMapping json;
+    private final byte[] data;
+    private final Object value;
+    private final List<Gap> gaps;
+    private @Nullable JsonElement stored;
+    private @Nullable JsonElement rewritten;
+
+    /// @throws RuntimeException if the mapping refuses the data
+    RecordReading(JsonMapping json, byte[] data, RecordType type) {
+        this.json = json;
+        this.data = data;
+        Object singleton = type.singleton();
+        MissingProperties missing = new MissingProperties();
+        value =
+                singleton != null
+                        ? singleton
+                        : missing.during(() ->
+                                        Optional.<Object>ofNullable(json.read(data, type.record())))
+                                .orElseThrow(
+                                        () -> new IllegalArgumentException("its data is null"));
+        gaps = missing.isReported() ? missing.gaps() : List.copyOf(guessGaps());
+    }
+
+    Object value() {
+        return value;
+    }
+
+    /// For other libraries than Jackson: a component is missing if it has its default value, and
+    /// the JSON does not say so.
+    private List<Gap> guessGaps() {
+        List<Field> fields = ValueFields.of(value.getClass());
+        List<String> names = new ArrayList<>();
+        for (Field field : fields) {
+            if (isDefault(ValueFields.valueOf(field, value))
+                    && JsonTrees.objectAt(stored(), "").entrySet().stream()
+                            .noneMatch(member ->
+                                    isSameName(member.getKey(), field.getName())
+                                            && JsonTrees.isDefault(member.getValue()))) {
+                names.add(field.getName());
+            }
+        }
+        return names.isEmpty()
+                ? List.of()
+                : List.of(new Gap("", value.getClass(), names, names.size() == fields.size()));
+    }
+
+    private static boolean isDefault(@Nullable Object component) {
+        return component == null
+                || component.equals(false)
+                || (component instanceof Number number && number.doubleValue() == 0);
+    }
+
+    /// {@return whether two names differ at most in case and separators}
+    static boolean isSameName(String one, String other) {
+        return withoutSeparators(one).equalsIgnoreCase(withoutSeparators(other));
+    }
+
+    private static String withoutSeparators(String name) {
+        return name.replace("_", "").replace("-", "").replace(".", "");
+    }
+
+    /// {@return the JSON pointers of the properties that the data lacks}
+    List<String> missing() {
+        return gaps.stream()
+                .flatMap(gap -> missingIn(gap).stream().map(name -> gap.pointer() + "/" + name))
+                .toList();
+    }
+
+    private List<String> missingIn(Gap gap) {
+        JsonObject object = JsonTrees.objectAt(stored(), gap.pointer());
+        return gap.names().stream().filter(name -> !object.has(name)).toList();
+    }
+
+    /// {@return why the data evidently is not this record's; empty if it may be}
+    Optional<String> misfit() {
+        for (Gap gap : gaps) {
+            for (String name : missingIn(gap)) {
+                for (String key : JsonTrees.objectAt(stored(), gap.pointer()).keySet()) {
+                    if (isSameName(key, name) && isUnknown(gap, key)) {
+                        return Optional.of(
+                                "its JSON has %s/%s, but the mapper expects %s. If the mapper's naming has changed, give the events a JsonMapping with the old naming, or add @JsonAlias(\"%2$s\")"
+                                        .formatted(gap.pointer(), key, name));
+                    }
+                }
+            }
+            if (gap.isAll() && !unknownIn(gap).isEmpty()) {
+                return Optional.of(describeRename(gap));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /// {@return a description of an object that has both lost and gained properties, if any}
+    ///
+    /// @param counts whether a missing property counts, given the pointer of its object and its
+    ///   name
+    Optional<String> possibleRename(BiPredicate<String, String> counts) {
+        return gaps.stream()
+                .filter(gap ->
+                        missingIn(gap).stream().anyMatch(name -> counts.test(gap.pointer(), name)))
+                .filter(gap -> !unknownIn(gap).isEmpty())
+                .findFirst()
+                .map(this::describeRename);
+    }
+
+    private String describeRename(Gap gap) {
+        List<String> unknown = unknownIn(gap);
+        return ("its JSON has %s%s, but not %s. If a component was renamed, add @JsonAlias(\"%s\") to it, or raise the schema and add an upcaster."
+                        + " If it was removed, add @JsonIgnoreProperties(\"%4$s\") to %s")
+                .formatted(
+                        unknown,
+                        gap.pointer().isEmpty() ? "" : " in " + gap.pointer(),
+                        missingIn(gap),
+                        unknown.get(0),
+                        gap.owner().getSimpleName());
+    }
+
+    private List<String> unknownIn(Gap gap) {
+        return JsonTrees.objectAt(stored(), gap.pointer()).keySet().stream()
+                .filter(key -> isUnknown(gap, key))
+                .toList();
+    }
+
+    /// The mapper also writes properties that it does not read, such as the id of a subtype.
+    private boolean isUnknown(Gap gap, String key) {
+        return !JsonTrees.objectAt(stored(), gap.pointer()).get(key).isJsonNull()
+                && !JacksonAnnotations.isKnown(gap.owner(), key)
+                && !JsonTrees.objectAt(rewritten(), gap.pointer()).has(key);
+    }
+
+    private JsonElement stored() {
+        if (stored == null) {
+            stored = JsonTrees.parse(data);
+        }
+        return stored;
+    }
+
+    private JsonElement rewritten() {
+        if (rewritten == null) {
+            try {
+                rewritten = JsonTrees.parse(json.write(value));
+            } catch (RuntimeException e) {
+                // A getter may fail on a missing component, which does not make the data wrong.
+                rewritten = new JsonObject();
+            }
+        }
+        return rewritten;
+    }
+}

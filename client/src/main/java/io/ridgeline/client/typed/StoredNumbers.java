@@ -1,0 +1,99 @@
+package io.ridgeline.client.typed;
+
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.util.OptionalDouble;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/// Finds the numbers that Jackson changes to make them fit, such as 9.99 in an `int`.
+final class StoredNumbers {
+    /// A `byte[]` is missing, because other languages write bytes without a sign.
+    static final Set<Class<?>> CHECKED =
+            Set.of(
+                    byte.class,
+                    Byte.class,
+                    short.class,
+                    Short.class,
+                    short[].class,
+                    int.class,
+                    Integer.class,
+                    int[].class,
+                    OptionalInt.class,
+                    AtomicInteger.class,
+                    long.class,
+                    Long.class,
+                    long[].class,
+                    OptionalLong.class,
+                    AtomicLong.class,
+                    BigInteger.class,
+                    float.class,
+                    Float.class,
+                    float[].class,
+                    double.class,
+                    Double.class,
+                    double[].class,
+                    OptionalDouble.class);
+
+    private StoredNumbers() {}
+
+    /// Floating-point numbers may round a fraction, but neither an integer, nor to zero or
+    /// infinity.
+    ///
+    /// @param stored a number in JSON
+    /// @param read what Jackson has made of it
+    /// @throws IllegalArgumentException if that is another number
+    static void requireFit(String stored, boolean isInteger, @Nullable Object read) {
+        Object value = unwrap(read);
+        boolean fits;
+        if (value instanceof Double || value instanceof Float) {
+            double number = ((Number) value).doubleValue();
+            if (!Double.isFinite(number)) {
+                // Mappers can be told to write NaN and Infinity without quotes.
+                fits = !Character.isDigit(stored.charAt(stored.length() - 1));
+            } else if (isInteger) {
+                fits =
+                        isEqual(stored, value)
+                                || new BigDecimal(stored).compareTo(new BigDecimal(number)) == 0
+                                || isShortestForm(stored, number);
+            } else {
+                fits = number != 0 || new BigDecimal(stored).signum() == 0;
+            }
+        } else {
+            // Jackson itself refuses an integer that is too large, except for a byte.
+            fits =
+                    !(value instanceof Number)
+                            || (isInteger && !(value instanceof Byte))
+                            || isEqual(stored, value);
+        }
+        if (!fits) {
+            throw new IllegalArgumentException(
+                    "the number %s would be read as %s".formatted(stored, value));
+        }
+    }
+
+    private static boolean isEqual(String stored, Object value) {
+        return new BigDecimal(stored).compareTo(new BigDecimal(value.toString())) == 0;
+    }
+
+    /// JavaScript writes a large `double` as its significant digits, padded with zeros.
+    private static boolean isShortestForm(String stored, double number) {
+        BigDecimal exact = new BigDecimal(stored).stripTrailingZeros();
+        return exact.scale() < 0 && exact.precision() <= 17 && exact.doubleValue() == number;
+    }
+
+    private static @Nullable Object unwrap(@Nullable Object read) {
+        if (read instanceof OptionalInt number && number.isPresent()) {
+            return number.getAsInt();
+        } else if (read instanceof OptionalLong number && number.isPresent()) {
+            return number.getAsLong();
+        } else if (read instanceof OptionalDouble number && number.isPresent()) {
+            return number.getAsDouble();
+        }
+        return read;
+    }
+}
