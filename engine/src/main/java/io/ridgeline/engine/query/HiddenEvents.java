@@ -1,5 +1,6 @@
 package io.ridgeline.engine.query;
 
+import io.ridgeline.engine.request.SnapshotStreams;
 import io.ridgeline.engine.state.SkippedEvents;
 import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.NewEvent;
@@ -10,6 +11,7 @@ import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.LogReader;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -17,12 +19,15 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Decides what readers and conditions see of each stored event.
 ///
 /// Events that a trim has deleted do not exist, whether or not their space is free yet, and neither
 /// do the trims themselves (X3). A skipped event has a placeholder with its id, position and time,
-/// but another type and no content (S2). So has an erased one, whose metadata says so.
+/// but another type and no content (S2). So has an erased one, whose metadata says so, and a
+/// snapshot that may contain a skipped event (S3).
 public final class HiddenEvents {
     /// The type of placeholders. Clients cannot append events whose type begins with `$`.
     public static final String PLACEHOLDER_TYPE = "$skipped";
@@ -38,14 +43,22 @@ public final class HiddenEvents {
 
     private final Map<StreamKey, Long> firstVersions;
     private final SkippedEvents skipped;
+
+    /// Null for a partition without parents.
+    private final @Nullable Supplier<List<SkippedEvents>> skippedInAncestors;
+
     private final boolean showsDeleted;
 
     private HiddenEvents(Map<StreamKey, Long> firstVersions) {
-        this(firstVersions, SkippedEvents.NONE, false);
+        this(firstVersions, SkippedEvents.NONE, null, false);
     }
 
     private HiddenEvents(
-            Map<StreamKey, Long> firstVersions, SkippedEvents skipped, boolean showsDeleted) {
+            Map<StreamKey, Long> firstVersions,
+            SkippedEvents skipped,
+            @Nullable Supplier<List<SkippedEvents>> skippedInAncestors,
+            boolean showsDeleted) {
+        this.skippedInAncestors = skippedInAncestors;
         this.showsDeleted = showsDeleted;
         this.firstVersions = firstVersions;
         this.skipped = skipped;
@@ -79,19 +92,28 @@ public final class HiddenEvents {
         }
         Map<StreamKey, Long> highest = new HashMap<>(firstVersions);
         other.firstVersions.forEach((stream, version) -> highest.merge(stream, version, Math::max));
-        return new HiddenEvents(highest, skipped, showsDeleted);
+        return new HiddenEvents(highest, skipped, skippedInAncestors, showsDeleted);
     }
 
     /// {@return the same trims, with placeholders for some events}
     public HiddenEvents skipping(SkippedEvents events) {
-        return events.isEmpty() ? this : new HiddenEvents(firstVersions, events, showsDeleted);
+        return events.isEmpty()
+                ? this
+                : new HiddenEvents(firstVersions, events, skippedInAncestors, showsDeleted);
+    }
+
+    /// {@return the same for a child, whose snapshots may contain events of its ancestors}
+    ///
+    /// @param inAncestors gives their skipped events; called only for a snapshot
+    public HiddenEvents inheriting(Supplier<List<SkippedEvents>> inAncestors) {
+        return new HiddenEvents(firstVersions, skipped, inAncestors, showsDeleted);
     }
 
     /// {@return the same for a reader that counts all events ever appended} It also gets
     /// placeholders for trimmed events, and each placeholder has the [original
     /// type][#originalType].
     public HiddenEvents showingDeleted() {
-        return new HiddenEvents(firstVersions, skipped, true);
+        return new HiddenEvents(firstVersions, skipped, skippedInAncestors, true);
     }
 
     /// {@return the type with which an event was appended, for a reader from [#showingDeleted]}
@@ -117,13 +139,26 @@ public final class HiddenEvents {
             return ifTrimmed.getAsBoolean();
         } else if (!isTrimmed
                 && !event.isErased()
-                && (skipped.isEmpty() || skipped.get(event.sequence()) == null)) {
+                && (skipped.isEmpty() || skipped.get(event.sequence()) == null)
+                && !isOutdatedSnapshot(transaction, event)) {
             return reader.test(transaction, event);
         }
         Transaction placeholder = placeholder(transaction, event);
         Events only = placeholder.events();
         only.next();
         return reader.test(placeholder, only);
+    }
+
+    private boolean isOutdatedSnapshot(Transaction transaction, Events event) {
+        if ((skipped.isEmpty() && skippedInAncestors == null)
+                || !SnapshotStreams.contains(event.stream())) {
+            return false;
+        }
+        List<SkippedEvents> all = new ArrayList<>(List.of(skipped));
+        if (skippedInAncestors != null) {
+            all.addAll(skippedInAncestors.get());
+        }
+        return OutdatedSnapshots.contains(transaction.partitionKey(), event, all);
     }
 
     private boolean isTrimmed(Transaction transaction, Events event) {

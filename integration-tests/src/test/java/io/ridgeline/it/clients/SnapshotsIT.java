@@ -24,6 +24,7 @@ import io.ridgeline.it.process.ByteSearch;
 import io.ridgeline.it.process.Cli;
 import io.ridgeline.it.process.Node;
 import io.ridgeline.it.process.TestEnvironment;
+import io.ridgeline.it.wire.Http;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -174,6 +175,34 @@ class SnapshotsIT {
     }
 
     @Test
+    void aSkipHidesThoseThatWereBuiltBeforeIt() {
+        write("a-skip", "", "1234");
+        awaitSnapshots("a-skip", "123");
+        RecordedEvent before = admin.read(Source.stream("$snapshot/a-skip")).first().orElseThrow();
+
+        admin.operations().skip(admin.read(Source.stream("a-skip")).first().orElseThrow(), "test");
+        awaitSnapshots("a-skip", "");
+        assertThat(admin.get(before.id()).orElseThrow().isSkipped()).as("by its id").isTrue();
+        assertThat(
+                        new Http(node.managementPort())
+                                .given()
+                                .auth()
+                                .oauth2(adminToken)
+                                .header("If-None-Match", "\"0\"")
+                                .get("/streams/%24snapshot%2Fa-skip")
+                                .then()
+                                .statusCode(200)
+                                .extract()
+                                .asString())
+                .as("over HTTP, for a client with a copy")
+                .contains("$skipped");
+
+        assertThat(load(texts("1"), "a-skip")).isEqualTo("234 3");
+        awaitSnapshots("a-skip", "234");
+        assertThat(load(texts("1"), "a-skip")).isEqualTo("234 0");
+    }
+
+    @Test
     void aTombstoneDeletesThem() {
         write("a-8", "", "123");
         admin.trim("a-8").tombstone().send();
@@ -275,7 +304,7 @@ class SnapshotsIT {
     }
 
     @Test
-    void everyKindOfErasureDestroysThemAlsoAfterASplit() {
+    void erasuresDestroyAndSkipsHideThemAlsoAfterASplit() {
         List<Erase> erasures = new ArrayList<>();
         for (String kind : List.of("stream", "key", "tag", "event")) {
             EventData secret = event("Secret-" + kind).withTag("person", kind);
@@ -291,8 +320,14 @@ class SnapshotsIT {
                             })
                             .withId(kind));
         }
+        write("a-parent", "", "12");
         admin.operations().changeLayout(LayoutChange.split(0));
         await().atMost(PATIENCE).until(() -> admin.operations().layout().settled());
+
+        write("a-parent", "", "3");
+        awaitSnapshots("a-parent", "123");
+        admin.operations().skip(admin.read(Source.stream("a-parent")).first().orElseThrow(), "t");
+        awaitSnapshots("a-parent", "");
 
         erasures.forEach(admin.erasures()::erase);
         assertThat(load(texts("1"), "a-tag")).isEqualTo("12345 5");

@@ -18,6 +18,7 @@ public final class Scenarios {
         all.addAll(QueryScenarios.all());
         all.addAll(TransactionScenarios.all());
         all.addAll(ErasureScenarios.all());
+        all.addAll(SkipScenarios.all());
         all.addAll(SplitScenarios.all());
         all.addAll(OrderScenarios.all());
         all.addAll(GroupScenarios.all());

@@ -65,7 +65,7 @@ final class StreamReads {
         return stream.bounds(exchange)
                 .compose(bounds -> {
                     long last = lastVersion(stream, bounds);
-                    if (isAnsweredByTag(exchange, last, isAsAppended(bounds))) {
+                    if (isAnsweredByTag(exchange, last, isAsAppended(stream, bounds))) {
                         return Future.succeededFuture();
                     }
                     // Events that have arrived meanwhile are left out, since the tag does not cover
@@ -83,7 +83,7 @@ final class StreamReads {
         return stream.bounds(exchange)
                 .compose(bounds -> {
                     if (!isAnsweredByTag(
-                            exchange, lastVersion(stream, bounds), isAsAppended(bounds))) {
+                            exchange, lastVersion(stream, bounds), isAsAppended(stream, bounds))) {
                         exchange.reply().send(200);
                     }
                     return Future.succeededFuture();
@@ -138,8 +138,10 @@ final class StreamReads {
         return bounds.getNextVersion() - 1;
     }
 
-    private static boolean isAsAppended(GetBoundsResponse bounds) {
-        return bounds.getFirstVersion() == 0
+    /// The bounds of snapshots do not show the skips and erasures that hide them.
+    private static boolean isAsAppended(StreamAddress stream, GetBoundsResponse bounds) {
+        return !stream.stream().startsWith(ReservedNames.SNAPSHOT_PREFIX)
+                && bounds.getFirstVersion() == 0
                 && bounds.getErasureNotices() == 0
                 && bounds.getSkippedEvents() == 0;
     }

@@ -4,6 +4,7 @@ import io.ridgeline.engine.order.OrdinalSearch;
 import io.ridgeline.engine.query.HiddenEvents;
 import io.ridgeline.engine.query.QueryCursor;
 import io.ridgeline.engine.state.PartitionView;
+import io.ridgeline.engine.state.SkippedEvents;
 import io.ridgeline.runtime.refusal.PartitionRefusals;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
@@ -185,7 +186,12 @@ public record ConfirmedLog(Partition partition, int history, long lastIndex) {
     }
 
     private HiddenEvents hidden(Function<ConfirmedLog, HiddenEvents> trims) {
-        return withDescendants(trims).skipping(partition.published().skipped());
+        HiddenEvents own = withDescendants(trims).skipping(partition.published().skipped());
+        return partition.parents().isEmpty() ? own : own.inheriting(this::skippedInAncestors);
+    }
+
+    private List<SkippedEvents> skippedInAncestors() {
+        return partition.ancestors().stream().map(each -> each.published().skipped()).toList();
     }
 
     /// The trims of the descendants on this node reach the partition a moment later (E12).
