@@ -5,7 +5,6 @@ import io.ridgeline.client.internal.Utf8;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeSet;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +22,7 @@ public final class EventData {
     private final byte[] contentTypeBytes;
     private final byte[] data;
     private final byte[] metadata;
-    private final List<Tag> tags;
+    private final TagSet tags;
     private final @Nullable Long createdMicros;
     private final int schemaId;
 
@@ -36,7 +35,7 @@ public final class EventData {
             String contentType,
             byte[] data,
             byte[] metadata,
-            List<Tag> tags,
+            TagSet tags,
             @Nullable Long createdMicros,
             int schemaId,
             String traceparent) {
@@ -59,7 +58,7 @@ public final class EventData {
     /// @param json the data, which is not checked
     public static EventData json(String type, String json) {
         return new EventData(
-                EventIds.next(), type, "", Utf8.encode(json), NONE, List.of(), null, 0, "");
+                EventIds.next(), type, "", Utf8.encode(json), NONE, TagSet.EMPTY, null, 0, "");
     }
 
     /// {@return an event with data that is not JSON}
@@ -69,7 +68,7 @@ public final class EventData {
     /// @param data copied
     public static EventData of(String type, String contentType, byte[] data) {
         return new EventData(
-                EventIds.next(), type, contentType, data.clone(), NONE, List.of(), null, 0, "");
+                EventIds.next(), type, contentType, data.clone(), NONE, TagSet.EMPTY, null, 0, "");
     }
 
     /// {@return a copy with another id, which must be unique within the partition key}
@@ -117,15 +116,13 @@ public final class EventData {
     /// @param key the kind of label, such as `customer`
     /// @param value the value, which subscriptions can filter by
     public EventData withTag(String key, String value) {
-        TreeSet<Tag> more = new TreeSet<>(tags);
-        more.add(new Tag(key, value));
         return new EventData(
                 id,
                 type,
                 contentType,
                 data,
                 metadata,
-                List.copyOf(more),
+                tags.with(key, value),
                 createdMicros,
                 schemaId,
                 traceparent);
@@ -188,7 +185,7 @@ public final class EventData {
 
     /// {@return the tags, sorted by key, then by value}
     public List<Tag> tags() {
-        return tags;
+        return tags.toList();
     }
 
     /// {@return the schema of the data in a registry, an unsigned number; 0 for none}

@@ -1,5 +1,6 @@
 package io.ridgeline.client;
 
+import io.ridgeline.client.internal.Failure;
 import io.ridgeline.client.internal.Utf8;
 import java.util.Collection;
 import java.util.Collections;
@@ -21,6 +22,9 @@ import java.util.stream.Stream;
 ///
 /// @param items an event must match one of them; at least one
 public record Query(List<Item> items) {
+    /// Each step copies the query, so building stops well beyond the limit of servers.
+    private static final int GROWTH_MAX = 1_024;
+
     private static final Query ALL = new Query(List.of(new Item(Set.of(), Set.of())));
 
     /// @throws IllegalArgumentException without items
@@ -60,10 +64,13 @@ public record Query(List<Item> items) {
     }
 
     /// {@return a query in which each item also requires a tag}
+    ///
+    /// @throws InvalidRequestException if an item would have more than 1,024 tags
     public Query tag(String key, String value) {
         return withEachItem(item -> {
             Set<Tag> more = new TreeSet<>(item.tags);
             more.add(new Tag(key, value));
+            requireLimited(more.size(), "tags");
             return new Item(item.types, more);
         });
     }
@@ -75,7 +82,10 @@ public record Query(List<Item> items) {
     }
 
     /// {@return a query for the events that match this query or another one}
+    ///
+    /// @throws InvalidRequestException if it would have more than 1,024 items
     public Query or(Query other) {
+        requireLimited(items.size() + other.items.size(), "items");
         return new Query(Stream.concat(items.stream(), other.items.stream()).toList());
     }
 
@@ -85,6 +95,17 @@ public record Query(List<Item> items) {
                 .anyMatch(item ->
                         (item.types.isEmpty() || item.types.contains(type))
                                 && tags.containsAll(item.tags));
+    }
+
+    private static void requireLimited(int count, String what) {
+        if (count > GROWTH_MAX) {
+            throw RidgelineException.of(
+                    Failure.of(
+                            ErrorCode.INVALID_REQUEST,
+                            Outcome.NOTHING_HAPPENED,
+                            "the query has %d %s, but servers accept at most 256; give the events a common tag"
+                                    .formatted(count, what)));
+        }
     }
 
     private Query withEachItem(UnaryOperator<Item> change) {
