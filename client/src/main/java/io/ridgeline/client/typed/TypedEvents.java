@@ -83,23 +83,43 @@ public final class TypedEvents<E> {
         return recorded -> handle(recorded, handler);
     }
 
+    /// {@return a handler for a subscription with
+    /// [io.ridgeline.client.SubscriptionBuilder#erasureNotices]}
+    ///
+    /// @param notices gets the notices, in place of [TypedHandler#onErasureNotice]
+    public EventHandler forSubscription(
+            TypedHandler<E, RuntimeException> handler, EventHandler notices) {
+        return forSubscription(new WithNotices<>(handler, notices::onEvent));
+    }
+
     /// {@return a handler for [io.ridgeline.client.Group#start(GroupHandler)]}
     public GroupHandler forGroup(TypedHandler<E, Exception> handler) {
         return recorded -> handle(recorded, handler);
     }
 
+    /// {@return a handler for a group with [io.ridgeline.client.Group#erasureNotices]}
+    ///
+    /// @param notices gets the notices, in place of [TypedHandler#onErasureNotice]
+    public GroupHandler forGroup(TypedHandler<E, Exception> handler, GroupHandler notices) {
+        return forGroup(new WithNotices<>(handler, notices::onEvent));
+    }
+
     /// Passes an event to a handler as its [cause][Correlation#causedBy], unless [#decode] passes
-    /// over it.
+    /// over it. The notice of an erasure goes to [TypedHandler#onErasureNotice].
     ///
     /// @param <X> the exception of the handler
     /// @throws X if the handler does
     public <X extends Exception> void handle(RecordedEvent recorded, TypedHandler<E, X> handler)
             throws X {
         Optional<E> event = decode(recorded);
-        if (event.isPresent()) {
+        if (event.isPresent() || recorded.isErasureNotice()) {
             Correlation.Scope scope = Correlation.causedBy(recorded);
             try {
-                handler.onEvent(event.get(), recorded);
+                if (event.isPresent()) {
+                    handler.onEvent(event.get(), recorded);
+                } else {
+                    handler.onErasureNotice(recorded);
+                }
             } finally {
                 scope.close();
             }

@@ -14,4 +14,19 @@ public interface TypedHandler<E, X extends Exception> {
     /// @param recorded the same event as it is stored, with its stream, version and metadata
     /// @throws X to end a subscription, or to have a group retry the event
     void onEvent(E event, RecordedEvent recorded) throws X;
+
+    /// Handles the [notice of an erasure][RecordedEvent#isErasureNotice], such as by deleting the
+    /// copies in a read model. Only subscriptions and groups with `erasureNotices()` get any. By
+    /// default, it logs a warning. With lambdas, use [TypedEvents#forGroup(TypedHandler,
+    /// io.ridgeline.client.GroupHandler)] or its counterpart for subscriptions.
+    ///
+    /// @param notice the cause of the handler's appends
+    /// @throws X to end a subscription, or to have a group retry the notice
+    default void onErasureNotice(RecordedEvent notice) throws X {
+        System.getLogger(TypedHandler.class.getName())
+                .log(
+                        System.Logger.Level.WARNING,
+                        "the erasure notice %s was not handled, so copies of erased events may remain; pass a handler of notices to forGroup or forSubscription, or override onErasureNotice"
+                                .formatted(notice.id()));
+    }
 }
