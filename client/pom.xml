@@ -110,6 +110,27 @@
   </dependencies>
 
   <build>
+    <pluginManagement>
+      <plugins>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-javadoc-plugin</artifactId>
+          <version>${javadoc-plugin.version}</version>
+          <configuration>
+            <groups>
+              <group>
+                <title>Applications</title>
+                <packages>io.ridgeline.client.typed:io.ridgeline.client.testing:io.ridgeline.client.micrometer</packages>
+              </group>
+              <group>
+                <title>Connection, plain events and operations</title>
+                <packages>io.ridgeline.client</packages>
+              </group>
+            </groups>
+          </configuration>
+        </plugin>
+      </plugins>
+    </pluginManagement>
     <plugins>
       <!-- The event store in memory that the tests of the client and of the CLI talk to. -->
       <plugin>

@@ -34,6 +34,7 @@ import org.jspecify.annotations.Nullable;
 /// oldest one on.
 public final class Group {
     private final FeedFactory feeds;
+    private final StartedMembers members;
     private final CreateGroupRequest.Builder create = CreateGroupRequest.newBuilder();
     private String member = "";
     private int concurrency = 1;
@@ -42,7 +43,8 @@ public final class Group {
     private GroupHandler.@Nullable StoredPosition position;
     private GroupMember.@Nullable Listener listener;
 
-    Group(FeedFactory feeds, String name) {
+    Group(FeedFactory feeds, StartedMembers members, String name) {
+        this.members = members;
         this.feeds = feeds;
         create.setGroup(Utf8.checked(name));
     }
@@ -290,7 +292,8 @@ public final class Group {
         if (!mustExist) {
             join.setCreate(create);
         }
-        GroupMember started = new GroupMember(feeds, join.build(), batches, position, listener);
+        GroupMember started =
+                new GroupMember(feeds, members, join.build(), batches, position, listener);
         started.start();
         return started;
     }

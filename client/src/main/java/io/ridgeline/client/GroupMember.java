@@ -43,6 +43,7 @@ public final class GroupMember implements AutoCloseable {
     }
 
     private final FeedFactory feeds;
+    private final StartedMembers started;
     private final String group;
     private final GroupBatches batches;
     private final GroupHandler.@Nullable StoredPosition position;
@@ -77,11 +78,13 @@ public final class GroupMember implements AutoCloseable {
     /// @param listener null to log failures
     GroupMember(
             FeedFactory feeds,
+            StartedMembers started,
             ConsumeRequest.Join join,
             GroupBatches batches,
             GroupHandler.@Nullable StoredPosition position,
             @Nullable Listener listener) {
         this.feeds = feeds;
+        this.started = started;
         this.join = join;
         this.group = join.getGroup();
         this.batches = batches;
@@ -114,6 +117,7 @@ public final class GroupMember implements AutoCloseable {
             close();
             throw e;
         }
+        started.add(this);
     }
 
     private void run() {
@@ -189,6 +193,7 @@ public final class GroupMember implements AutoCloseable {
         synchronized (this) {
             isClosing = true;
         }
+        started.remove(this);
         if (handlerThreads.contains(Thread.currentThread())) {
             thread(this::leave, "-closing").start();
         } else {

@@ -63,30 +63,40 @@ import org.jspecify.annotations.Nullable;
 
 /// A client of a Ridgeline cluster. Thread-safe; create one for the whole application.
 ///
+/// An application declares its events as records, and changes its state through commands:
+///
 /// ```java
-/// try (RidgelineClient client = RidgelineClient.connect("localhost:8080")) {
-///     client.append("orders-42").expect(Expect.noStream()).event("OrderPlaced", json).send();
-///     try (var events = client.read(Source.stream("orders-42")).stream()) {
-///         events.forEach(it -> System.out.println(it.type() + " " + it.dataText()));
-///     }
-///     client.subscribe(Source.all()).ordered().start(event -> project(event));
+/// sealed interface CartEvent {}
+/// record ItemAdded(String item) implements CartEvent {}
+/// record Cart(int items) {
+///     Cart apply(CartEvent event) { return new Cart(items + 1); }
 /// }
+///
+/// RidgelineClient client = RidgelineClient.connect("localhost:8080");
+/// TypedEvents<CartEvent> events = TypedClient.of(client).events(CartEvent.class);
+///
+/// var carts = events.aggregates(new Cart(0), Cart::apply).build();
+/// carts.execute("cart-7", cart -> List.of(new ItemAdded("tea")));
+///
+/// client.group("popular-items")
+///         .streamPrefix("cart-")
+///         .start(events.forGroup((event, recorded) -> project(event)));
 /// ```
+///
+/// A command loads the state, decides, appends, and tries again after a conflict. See
+/// [io.ridgeline.client.typed.TypedClient], and the [package][io.ridgeline.client] for all classes.
+///
+/// | for | methods |
+/// | --- | --- |
+/// | applications | [#connect], [#builder], [#group], [#subscribe], [#close] |
+/// | plain events and frameworks | [#aggregates], [#key], [#append], [#appendAcross], [#appender()], [#read], [#history], [#get(UUID)], [#streams] |
+/// | operators | [#status], [#monitoring], [#groups], [#trim], [#retention], [#erasures], [#schemas], [#users], [#backups], [#operations] |
+///
+/// ## Guarantees
 ///
 /// A client sees its own writes: its reads include at least the events that it has written or read
-/// before, whichever node answers. The following code therefore causes no conflict unless somebody
-/// else writes to the stream:
-///
-/// ```java
-/// long last = -1;
-/// try (var events = client.read(Source.stream("orders-42")).stream()) {
-///     last = events.mapToLong(RecordedEvent::version).max().orElse(-1);
-/// }
-/// client.append("orders-42")
-///         .expect(last < 0 ? Expect.noStream() : Expect.version(last))
-///         .event("OrderPaid", json)
-///         .send();
-/// ```
+/// before, whichever node answers. An append that expects the last version that it has read
+/// therefore causes no conflict unless somebody else writes to the stream.
 ///
 /// In the [cluster order][Read#ordered], its appends follow all events that it has written or read
 /// before, even if the clocks of the nodes differ.
@@ -132,6 +142,7 @@ public final class RidgelineClient implements AutoCloseable {
     private final AppendDispatcher dispatcher;
     private final AppendQueue appends;
     private final Operations operations;
+    private final StartedMembers members = new StartedMembers();
     private final AtomicInteger restarts = new AtomicInteger();
     private volatile InstantSource clock = InstantSource.system();
 
@@ -467,7 +478,14 @@ public final class RidgelineClient implements AutoCloseable {
     /// @param name 1 to 100 characters a-z, A-Z, 0-9, `.`, `_` and `-`, beginning with a letter or
     ///   a digit
     public Group group(String name) {
-        return new Group(feeds, name);
+        return new Group(feeds, members, name);
+    }
+
+    /// {@return the members of groups that this client has started, and that are not closed} One
+    /// that has [ended by itself][GroupMember#done] stays until it is closed, or until another
+    /// member of its group starts. Of those, about the last 100 are kept. Does not block.
+    public List<GroupMember> groupMembers() {
+        return members.all();
     }
 
     /// {@return the commands for consumer groups}

@@ -1,5 +1,53 @@
 /// The Java client of Ridgeline: append events, read them, and subscribe to them.
 ///
+/// ## For applications
+///
+/// Connect with [RidgelineClient], whose comment has an example, and work with
+/// [records][io.ridgeline.client.typed.TypedClient]. Most applications need only this table.
+///
+/// | task | start at | also uses |
+/// | --- | --- | --- |
+/// | connect | [RidgelineClient] |  |
+/// | write and read events as records | [io.ridgeline.client.typed.TypedClient] | [Aggregate], [RecordedEvent], [AppendResult], [Position] |
+/// | decide by the events of several streams | [io.ridgeline.client.typed.TypedDecisions] | [Query], [Tag] |
+/// | handle events in a consumer group | [Group] | [GroupHandler], [GroupMember], [GroupStart], [GroupAffinity], [Delivery] |
+/// | follow events in one process | [SubscriptionBuilder] | [Source], [Subscription], [EventHandler] |
+/// | read events of an older schema | [Upcasters] | [UpcastException] |
+/// | trace and measure | [Correlation], [ClientObserver] |  |
+/// | handle errors | [RidgelineException] | [ErrorCode], [Outcome], [VersionConflictException], [QueryConflictException], [EventIdConflictException], [RefusedException], [IndeterminateException], [InvalidRequestException], [AccessDeniedException], [NotFoundException], [MissingEventsException], [ServerFaultException] |
+///
+/// ## For plain events and frameworks
+///
+/// Typed events are built on these classes. Use them for data that is not a record, for imports,
+/// and in adapters.
+///
+/// | task | start at | also uses |
+/// | --- | --- | --- |
+/// | run commands on plain JSON or bytes | [Aggregates], [Decisions] | [CommandResult], [DecisionResult], [SnapshotCodec] |
+/// | append one transaction | [Append] | [EventData], [Expect], [EventIds], [EventKey], [StreamVersions] |
+/// | append to several partition keys at once | [AppendAcross] | [TransactionTag], [WholeTransactions] |
+/// | import many events | [Appender] |  |
+/// | read and list streams | [Read] | [EventIterator], [StreamHistory], [StreamRange], [StreamPage] |
+/// | query one partition key | [PartitionKey] | [QueryResult], [KeyOffsets] |
+///
+/// ## For operators
+///
+/// The `ridgeline` command and the console do the same without code. Most of these calls need a
+/// role beyond `writer`.
+///
+/// | task | start at | also uses |
+/// | --- | --- | --- |
+/// | repair, pause and reset consumer groups | [Groups] | [GroupStatus], [GroupChange], [ParkedStream], [ParkedSelection] |
+/// | delete old events | [Trim], [Retention] | [RetentionRule], [RetentionChange] |
+/// | erase personal data | [Erasures] | [Erase], [EraseResult], [ErasureReceipt] |
+/// | register schemas | [Schemas] | [SchemaDefinition], [Compatibility] |
+/// | watch the cluster | [Monitoring] | [NodeStatus], [ClusterHealth], [Lineage] |
+/// | change, upgrade and repair the cluster | [Operations] | [LayoutChange], [LayoutPlan], [LayoutStatus], [ReplicaAction], [UpgradeStatus], [PartitionReport], [QuorumRecovery], [RecoveryPlan] |
+/// | back up and restore | [Backups] |  |
+/// | manage users | [Users] |  |
+///
+/// ## Compatibility
+///
 /// Code that was written against a release keeps working. Enums and sealed types say whether they
 /// may grow. Records may gain components and keep their constructors, so use their accessors
 /// instead of record patterns.
