@@ -10,6 +10,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -17,6 +18,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.context.annotation.Role;
 
 /// Provides a [RidgelineClient] and a [TypedClient], unless the application has its own, and runs
 /// the handlers of consumer groups. With `ridgeline.local.enabled`, it also starts a node, which
@@ -86,9 +88,15 @@ public final class RidgelineAutoConfiguration {
     }
 
     @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static HandlerFinder ridgelineHandlerFinder(ConfigurableListableBeanFactory beans) {
+        return new HandlerFinder(beans);
+    }
+
+    @Bean
     GroupLifecycle ridgelineGroupLifecycle(
-            ConfigurableListableBeanFactory beans, GroupMembers members) {
-        return new GroupLifecycle(beans, members);
+            ConfigurableListableBeanFactory beans, HandlerFinder finder, GroupMembers members) {
+        return new GroupLifecycle(beans, finder, members);
     }
 
     private record ConfiguredDetails(RidgelineProperties properties)

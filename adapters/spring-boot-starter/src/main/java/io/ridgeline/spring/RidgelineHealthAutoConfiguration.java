@@ -1,12 +1,16 @@
 package io.ridgeline.spring;
 
+import io.ridgeline.adapter.GroupHealth;
 import io.ridgeline.adapter.GroupMembers;
 import io.ridgeline.adapter.HealthReport;
 import io.ridgeline.client.RidgelineClient;
+import java.util.Map;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
 import org.springframework.boot.health.contributor.Health;
@@ -14,12 +18,31 @@ import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.annotation.Bean;
 
 /// Adds the health indicator `ridgeline`, which is up while a node answers and is ready, and all
-/// members of consumer groups are connected.
+/// members of consumer groups are connected. The indicator `ridgelineGroups` has the status
+/// `DEGRADED` while a group is stopped or has parked streams. By default, Spring leaves such a
+/// status out of the application's own, which load balancers probe.
 @AutoConfiguration(after = RidgelineAutoConfiguration.class)
 @ConditionalOnClass(HealthIndicator.class)
-@ConditionalOnSingleCandidate(RidgelineClient.class)
+@ConditionalOnBean(RidgelineClient.class)
 public final class RidgelineHealthAutoConfiguration {
     @Bean
+    @ConditionalOnEnabledHealthIndicator("ridgeline-groups")
+    @ConditionalOnProperty(name = "management.health.ridgeline.enabled", matchIfMissing = true)
+    @ConditionalOnMissingBean(name = "ridgelineGroupsHealthIndicator")
+    HealthIndicator ridgelineGroupsHealthIndicator(ObjectProvider<RidgelineClient> clients) {
+        return () -> {
+            HealthReport report =
+                    clients.stream()
+                            .map(GroupHealth::of)
+                            .reduce(new HealthReport(true, Map.of()), HealthReport::and);
+            return (report.up() ? Health.up() : Health.status("DEGRADED"))
+                    .withDetails(report.details())
+                    .build();
+        };
+    }
+
+    @Bean
+    @ConditionalOnSingleCandidate(RidgelineClient.class)
     @ConditionalOnEnabledHealthIndicator("ridgeline")
     @ConditionalOnMissingBean(name = "ridgelineHealthIndicator")
     HealthIndicator ridgelineHealthIndicator(

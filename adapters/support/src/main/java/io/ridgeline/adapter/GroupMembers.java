@@ -65,7 +65,7 @@ public final class GroupMembers {
         return new HealthReport(isUp, details);
     }
 
-    private static String describe(GroupMember member) {
+    static String describe(GroupMember member) {
         if (member.done().isDone()) {
             return member.done()
                     .handle((none, failure) ->

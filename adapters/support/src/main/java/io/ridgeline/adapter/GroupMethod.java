@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// A valid method with [ConsumerGroup].
 public final class GroupMethod {
@@ -29,18 +30,38 @@ public final class GroupMethod {
         void invoke(Object[] arguments) throws Exception;
     }
 
+    /// Evaluates the placeholders of a framework.
+    public interface Expressions {
+        /// {@return the text itself if it has none; otherwise a value, an array or a collection}
+        ///
+        /// @throws RuntimeException if one has no value
+        @Nullable Object evaluate(String text);
+    }
+
     private final Method method;
     private final ConsumerGroup group;
+    private final GroupSelection selection;
     private final HandlerParameters parameters;
 
     /// @throws IllegalArgumentException if the signature or the annotation is wrong
     public GroupMethod(Method method, ConsumerGroup group) {
+        this(method.getDeclaringClass(), method, group);
+    }
+
+    /// @param beanClass declares or inherits the method, and gives its type variables their types
+    /// @throws IllegalArgumentException if the signature or the annotation is wrong
+    public GroupMethod(Class<?> beanClass, Method method, ConsumerGroup group) {
         this.method = method;
         this.group = group;
+        selection = GroupSelection.of(group);
         List<String> given =
                 Arrays.stream(method.getGenericParameterTypes()).map(Type::getTypeName).toList();
+        require(
+                given.stream().noneMatch(type -> type.startsWith("kotlin.coroutines.Continuation")),
+                "must not be a suspend function: an event counts as handled when the method"
+                        + " returns. Use runBlocking in an ordinary function");
         parameters =
-                HandlerParameters.of(method)
+                HandlerParameters.of(method, new TypeArguments(beanClass))
                         .orElseThrow(() ->
                                 invalid("takes " + given + ", " + HandlerParameters.EXPECTED));
         if (parameters.isTyped()) {
@@ -69,6 +90,24 @@ public final class GroupMethod {
                 "has %d attempts, expected 1 to %d".formatted(group.attempts(), ATTEMPTS_MAX));
     }
 
+    private GroupMethod(GroupMethod declared, GroupSelection resolved) {
+        method = declared.method;
+        group = declared.group;
+        parameters = declared.parameters;
+        selection = resolved;
+    }
+
+    /// {@return this handler with values for the placeholders of its annotation}
+    ///
+    /// @throws IllegalArgumentException if one has no value, or an empty one
+    public GroupMethod resolve(Expressions expressions) {
+        try {
+            return new GroupMethod(this, selection.resolve(expressions));
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(this + " " + e.getMessage(), e);
+        }
+    }
+
     private void requireEventTypes() {
         try {
             parameters.root(sealed -> false);
@@ -77,7 +116,11 @@ public final class GroupMethod {
         }
     }
 
-    private void require(boolean holds, String problem) {
+    /// Checks a rule of the framework.
+    ///
+    /// @param problem follows the name of the method in the message
+    /// @throws IllegalArgumentException unless it holds
+    public void require(boolean holds, String problem) {
         if (!holds) {
             throw invalid(problem);
         }
@@ -103,7 +146,7 @@ public final class GroupMethod {
     }
 
     String groupName() {
-        return group.name();
+        return selection.name();
     }
 
     /// {@return an invoker that throws the exceptions of the handler itself}
@@ -125,7 +168,7 @@ public final class GroupMethod {
 
     GroupMember start(RidgelineClient client, Supplier<TypedClient> typed, Invoker invoker) {
         Group builder =
-                client.group(group.name())
+                client.group(selection.name())
                         .concurrency(group.concurrency())
                         .from(
                                 group.start() == ConsumerGroup.Start.END
@@ -136,10 +179,10 @@ public final class GroupMethod {
             case SHARED -> builder.shared();
             case BY_EVENT -> builder.byEvent();
         }
-        Arrays.stream(group.streamPrefixes()).forEach(builder::streamPrefix);
-        Arrays.stream(group.types()).forEach(builder::type);
-        if (!group.key().isEmpty()) {
-            builder.source(Source.key(group.key()));
+        selection.streamPrefixes().forEach(builder::streamPrefix);
+        selection.types().forEach(builder::type);
+        if (!selection.key().isEmpty()) {
+            builder.source(Source.key(selection.key()));
         }
         if (group.attempts() > 0) {
             builder.attempts(group.attempts());
@@ -191,6 +234,11 @@ public final class GroupMethod {
 
     @Override
     public String toString() {
+        return describe(method);
+    }
+
+    /// {@return the name of a handler in messages}
+    public static String describe(Method method) {
         return "@ConsumerGroup method "
                 + method.getDeclaringClass().getName()
                 + "."

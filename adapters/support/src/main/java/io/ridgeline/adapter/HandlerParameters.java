@@ -24,15 +24,16 @@ record HandlerParameters(
                     + " A single typed event can be followed by its RecordedEvent, and all by a Delivery";
 
     /// {@return the parameters of a method; empty if it cannot be a handler}
-    static Optional<HandlerParameters> of(Method method) {
+    static Optional<HandlerParameters> of(Method method, TypeArguments arguments) {
         List<Type> rest = new ArrayList<>(Arrays.asList(method.getGenericParameterTypes()));
+        rest.replaceAll(arguments::resolve);
         if (rest.isEmpty()) {
             return Optional.empty();
         }
         Type first = rest.remove(0);
         Type element =
                 first instanceof ParameterizedType list && list.getRawType().equals(List.class)
-                        ? list.getActualTypeArguments()[0]
+                        ? arguments.resolve(list.getActualTypeArguments()[0])
                         : first;
         if (!(element instanceof Class<?> event)) {
             return Optional.empty();

@@ -19,12 +19,18 @@ import java.lang.annotation.Target;
 /// others. It returns `void`, and is neither private nor static. It may block. Events count as
 /// handled when it returns; after an exception, they are retried, and then their stream is parked.
 ///
+/// The name, the prefixes, the types and the key can have placeholders, such as
+/// `${billing.group:billing}`, and in Spring also expressions, such as `#{@topics.all}`. For the
+/// prefixes and the types, the result is split at commas. A missing or empty result fails the
+/// start, and so does a method that the framework would run asynchronously. The annotation is
+/// inherited from superclasses and interfaces. In Spring, it can be part of a composed annotation.
+///
 /// The application joins the group once it has started, and leaves before its client is closed. The
 /// first member creates the group. An application whose mode, key or filter differs from that of
 /// the existing group does not start.
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
-@Target(ElementType.METHOD)
+@Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
 public @interface ConsumerGroup {
     /// {@return the name of the group} Only one method of an application may have it.
     String name();

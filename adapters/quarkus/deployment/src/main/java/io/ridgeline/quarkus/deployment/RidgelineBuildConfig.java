@@ -13,7 +13,7 @@ import java.util.Optional;
 @ConfigMapping(prefix = "quarkus.ridgeline")
 @ConfigRoot(phase = ConfigPhase.BUILD_TIME)
 public interface RidgelineBuildConfig {
-    /** Whether to add a readiness check if the application has SmallRye Health. */
+    /** Whether to add the health checks if the application has SmallRye Health. */
     @WithName("health.enabled")
     @WithDefault("true")
     boolean healthEnabled();

@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Adds the client, its health check, its metrics and its Dev Service to an application.
+/// Adds the client, its health checks, its metrics and its Dev Service to an application.
 final class RidgelineClientProcessor {
     private static final String FEATURE = "ridgeline-client";
     private static final String SERVERS = "quarkus.ridgeline.servers";
@@ -37,11 +37,14 @@ final class RidgelineClientProcessor {
         return AdditionalBeanBuildItem.unremovableOf(RidgelineClientProducer.class);
     }
 
-    /// By name, since the class cannot be loaded without SmallRye Health.
+    /// By name, since the classes cannot be loaded without SmallRye Health.
     @BuildStep
-    HealthBuildItem health(RidgelineBuildConfig config) {
-        return new HealthBuildItem(
-                "io.ridgeline.quarkus.RidgelineHealthCheck", config.healthEnabled());
+    List<HealthBuildItem> health(RidgelineBuildConfig config) {
+        return List.of(
+                new HealthBuildItem(
+                        "io.ridgeline.quarkus.RidgelineHealthCheck", config.healthEnabled()),
+                new HealthBuildItem(
+                        "io.ridgeline.quarkus.RidgelineGroupsHealthCheck", config.healthEnabled()));
     }
 
     @BuildStep
