@@ -3,8 +3,11 @@ package com.example.cart;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.ridgeline.client.typed.EventContract;
+import io.ridgeline.client.typed.TypedClient;
 import io.ridgeline.testkit.RidgelineTest;
 import io.ridgeline.testkit.TestStore;
+import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
@@ -31,6 +34,11 @@ class ShopTest {
 
         await().atMost(Duration.ofMinutes(1))
                 .untilAsserted(() -> assertThat(http.get().uri("/popular")).bodyJson().extractingPath("$.tea").isEqualTo(2));
+    }
+
+    @Test
+    void storedEventsStayReadable(@Autowired TypedClient typed) {
+        EventContract.of(typed.events(Shop.Event.class)).verify(Path.of("src/test/resources/cart-events.json"));
     }
 
     @Test
