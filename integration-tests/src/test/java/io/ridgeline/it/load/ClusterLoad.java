@@ -121,16 +121,20 @@ public final class ClusterLoad implements AutoCloseable {
         return List.copyOf(failures);
     }
 
-    /// Waits until some more appends are acknowledged.
+    /// Waits until some more appends are acknowledged. The time limit is for each of them, since a
+    /// limit for all would be a demand on the speed of the machine.
     public void awaitMore(long writes) {
         long goal = count.get() + writes;
-        Awaitility.await("writes")
-                .atMost(Duration.ofSeconds(60))
-                .pollInterval(Duration.ofMillis(10))
-                .until(() -> {
-                    pace.hurry();
-                    return count.get() >= goal || !failures.isEmpty();
-                });
+        for (long seen = count.get(); seen < goal && failures.isEmpty(); seen = count.get()) {
+            long before = seen;
+            Awaitility.await("writes")
+                    .atMost(Duration.ofSeconds(60))
+                    .pollInterval(Duration.ofMillis(10))
+                    .until(() -> {
+                        pace.hurry();
+                        return count.get() > before || !failures.isEmpty();
+                    });
+        }
         assertThat(failures).isEmpty();
     }
 
