@@ -126,6 +126,7 @@
     <reactor.version>3.8.0</reactor.version>
     <pekko.version>1.7.0</pekko.version>
     <pekko-scala.version>2.13.18</pekko-scala.version>
+    <kotlin.version>2.3.10</kotlin.version>
     <spring-boot.version>4.2.0</spring-boot.version>
 
     <clean-plugin.version>3.5.0</clean-plugin.version>

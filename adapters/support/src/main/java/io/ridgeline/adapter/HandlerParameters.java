@@ -6,6 +6,7 @@ import io.ridgeline.client.typed.EventTypes;
 import java.lang.reflect.Method;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
+import java.lang.reflect.WildcardType;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -33,7 +34,7 @@ record HandlerParameters(
         Type first = rest.remove(0);
         Type element =
                 first instanceof ParameterizedType list && list.getRawType().equals(List.class)
-                        ? arguments.resolve(list.getActualTypeArguments()[0])
+                        ? arguments.resolve(withoutWildcard(list.getActualTypeArguments()[0]))
                         : first;
         if (!(element instanceof Class<?> event)) {
             return Optional.empty();
@@ -47,9 +48,13 @@ record HandlerParameters(
                 : Optional.empty();
     }
 
+    /// Kotlin compiles a parameter `List<Event>` to `List<? extends Event>`.
+    private static Type withoutWildcard(Type element) {
+        return element instanceof WildcardType wildcard ? wildcard.getUpperBounds()[0] : element;
+    }
+
     private static boolean isTypedEvent(Class<?> type) {
-        return (type.isRecord() || (type.isInterface() && type.isSealed()))
-                && !sealedAbove(type).isEmpty();
+        return EventTypes.isEventClass(type) && !sealedAbove(type).isEmpty();
     }
 
     private static boolean take(Class<?> type, List<Type> rest) {
@@ -86,12 +91,15 @@ record HandlerParameters(
         }
     }
 
-    /// {@return a type if it is sealed, and the sealed interfaces that it implements, nearest
-    /// first}
+    /// {@return a type if it is sealed, and the sealed types above it, nearest first}
     private static List<Class<?>> sealedAbove(Class<?> type) {
         List<Class<?>> all = new ArrayList<>(List.of(type));
         for (int i = 0; i < all.size(); i++) {
             Arrays.stream(all.get(i).getInterfaces()).filter(Class::isSealed).forEach(all::add);
+            Class<?> parent = all.get(i).getSuperclass();
+            if (parent != null && parent.isSealed()) {
+                all.add(parent);
+            }
         }
         return all.stream().filter(Class::isSealed).toList();
     }

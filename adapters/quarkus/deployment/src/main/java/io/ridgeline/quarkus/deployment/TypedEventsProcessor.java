@@ -29,7 +29,7 @@ final class TypedEventsProcessor {
             BuildProducer<ReflectiveClassBuildItem> interfaces,
             BuildProducer<ReflectiveHierarchyBuildItem> records) {
         for (ClassInfo type : application.getIndex().getKnownClasses()) {
-            if (type.isInterface() && type.isSealed()) {
+            if (type.isSealed() && !type.isEnum()) {
                 interfaces.produce(
                         ReflectiveClassBuildItem.builder(type.name().toString()).build());
                 type.permittedSubclasses()
