@@ -141,8 +141,16 @@ final class FileLogReader implements LogReader {
     /// {@return the last configuration entry up to an index}
     Optional<Entry> configuration(long lastIndex) {
         return query(() -> {
-            long found = index.lastConfiguration(lastIndex);
-            return found < 1 ? Optional.empty() : Optional.of(read(locate(found)).getFirst());
+            for (long at = index.lastConfiguration(lastIndex);
+                    at > 0;
+                    at = index.lastConfiguration(at - 1)) {
+                Entry entry = read(locate(at)).getFirst();
+                // A run does not know that a placeholder has replaced the entry.
+                if (entry.kind() == EntryKind.CONFIGURATION) {
+                    return Optional.of(entry);
+                }
+            }
+            return Optional.empty();
         });
     }
 

@@ -7,6 +7,7 @@ import io.ridgeline.spi.storage.LogPosition;
 import io.ridgeline.spi.storage.StorageException;
 import io.ridgeline.storage.file.disk.Disk;
 import io.ridgeline.storage.file.index.DamagedIndexException;
+import io.ridgeline.storage.file.index.SortedRun;
 import io.ridgeline.storage.file.index.SpareTables;
 import io.ridgeline.storage.file.manifest.BucketFolder;
 import io.ridgeline.storage.file.manifest.EntryLocation;
@@ -134,6 +135,12 @@ final class Recovery implements LogScan.Visitor {
 
     private boolean openRuns() {
         try {
+            if (isRepair) {
+                // A start reads only the ends of the files, and finds other damage later.
+                for (int number : folder.manifest().runs()) {
+                    SortedRun.check(disk, folder.path(), number);
+                }
+            }
             bucket.openRuns();
             return true;
         } catch (IOException | DamagedIndexException e) {

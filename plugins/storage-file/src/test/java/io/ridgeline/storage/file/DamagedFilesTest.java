@@ -4,6 +4,8 @@ import static io.ridgeline.storage.file.TestStore.P;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ridgeline.spi.storage.Entry;
+import io.ridgeline.spi.storage.EntryKind;
 import io.ridgeline.spi.storage.LogBucket;
 import io.ridgeline.spi.tck.TestEntries;
 import io.ridgeline.storage.file.disk.ChecksummedFile;
@@ -12,6 +14,7 @@ import io.ridgeline.storage.file.manifest.Manifest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -105,6 +108,52 @@ class DamagedFilesTest {
                 check(store, path, damage);
             } catch (RuntimeException | AssertionError e) {
                 throw new AssertionError(path + ", " + damage + ": " + e, e);
+            }
+        }
+    }
+
+    /// The index still lists its place as that of a configuration.
+    @Test
+    void theLastConfigurationIsNeverAPlaceholder() throws IOException {
+        TestStore store = new TestStore().start();
+        for (String members : List.of("first members", "second members")) {
+            TestEntries.append(store.log(), P, 1, EntryKind.CONFIGURATION, members);
+            store.append("s", 160, 1);
+        }
+        TestStore damaged = store.copy();
+        for (String path : damaged.paths("segment-")) {
+            String text = new String(damaged.disk.bytes(path), StandardCharsets.ISO_8859_1);
+            damaged.write(
+                    path,
+                    text.replace("second members", "second ???????")
+                            .getBytes(StandardCharsets.ISO_8859_1));
+        }
+
+        damaged.open(true).bucket(0, Set.of(P));
+
+        assertThat(damaged.start().log().configuration(Long.MAX_VALUE))
+                .map(Entry::index)
+                .contains(1L);
+    }
+
+    /// A start reads only the end of these files.
+    @Test
+    void aRepairRebuildsAnIndexWithDamagedBlocks() throws IOException {
+        for (String path : files().stream().filter(each -> each.contains("run-")).toList()) {
+            byte[] bytes = INTACT.disk.bytes(path);
+            for (int at : new int[] {0, bytes.length / 2}) {
+                TestStore store = INTACT.copy();
+                byte[] damaged = bytes.clone();
+                damaged[at] ^= 1;
+                store.write(path, damaged);
+
+                try (FileStorage repair = store.open(true)) {
+                    assertThat(entries(repair.bucket(0, Set.of(P)))).isEqualTo(ENTRIES);
+                }
+
+                assertThat(FileStorage.verify(store.disk).problems())
+                        .as("%s at %d", path, at)
+                        .isEmpty();
             }
         }
     }

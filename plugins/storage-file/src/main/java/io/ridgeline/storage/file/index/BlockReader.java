@@ -187,6 +187,16 @@ final class BlockReader implements AutoCloseable {
         });
     }
 
+    /// Reads the whole file.
+    ///
+    /// @throws DamagedIndexException if any part of it is damaged
+    void checkAll() {
+        checkBloomFilter();
+        for (long number = 0; number < blockCount; number++) {
+            Block _ = block(number);
+        }
+    }
+
     /// A verified block.
     ///
     /// @param number the number of the block, from 0

@@ -251,6 +251,11 @@ final class EntryTable implements AutoCloseable {
         return row >= 0 ? block.firstIndex + row : block.previousConfiguration;
     }
 
+    /// See [BlockReader#checkAll].
+    void checkAll() {
+        blocks.checkAll();
+    }
+
     @Override
     public void close() {
         blocks.close();

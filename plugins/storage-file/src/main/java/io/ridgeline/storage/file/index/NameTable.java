@@ -79,6 +79,11 @@ final class NameTable implements AutoCloseable {
         return block;
     }
 
+    /// See [BlockReader#checkAll].
+    void checkAll() {
+        blocks.checkAll();
+    }
+
     @Override
     public void close() {
         blocks.close();

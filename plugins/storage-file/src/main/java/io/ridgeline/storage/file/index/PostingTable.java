@@ -180,6 +180,11 @@ final class PostingTable implements AutoCloseable {
         return new Cursor();
     }
 
+    /// See [BlockReader#checkAll].
+    void checkAll() {
+        blocks.checkAll();
+    }
+
     @Override
     public void close() {
         blocks.close();

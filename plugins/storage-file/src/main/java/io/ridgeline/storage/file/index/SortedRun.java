@@ -111,6 +111,21 @@ public final class SortedRun {
         }
     }
 
+    /// Reads all files of a run.
+    ///
+    /// @throws DamagedIndexException if any part of them is damaged
+    /// @throws IOException if a file is missing
+    public static void check(Disk disk, String folder, int number) throws IOException {
+        SortedRun run = open(disk, folder, number);
+        try {
+            run.entries.checkAll();
+            run.names.checkAll();
+            run.postings.values().forEach(PostingTable::checkAll);
+        } finally {
+            run.release();
+        }
+    }
+
     PostingTable postings(PostingKind kind) {
         return Objects.requireNonNull(postings.get(kind));
     }

@@ -62,7 +62,7 @@ public final class PackedFile {
             label = Label.decode(readOrEmpty(file, Label.COPY_DISTANCE, Label.BYTES), salt);
         }
         if (label == null && !isOtherKindOfSegment(start, salt)) {
-            label = LabelSearch.find(file, size, salt);
+            label = LabelRecovery.find(file, size, salt);
         }
         for (int copy = 0; copy < 2 && label != null; copy++) {
             ByteBuffer root = readOrEmpty(file, label.rootAt(copy), label.rootBytes());

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Each copy of the tables begins with the root, which is sealed with the salt of the segment, so
 /// no event can imitate it. A zstd frame follows. The distance of the two roots tells the rest.
-final class LabelSearch {
+final class LabelRecovery {
     private static final int ZSTD_MAGIC = 0x28_B5_2F_FD;
     private static final int PIECE_BYTES = 64 << 10;
 
@@ -21,7 +21,7 @@ final class LabelSearch {
     private final ByteSource file;
     private final long salt;
 
-    private LabelSearch(ByteSource file, long salt) {
+    private LabelRecovery(ByteSource file, long salt) {
         this.file = file;
         this.salt = salt;
     }
@@ -30,7 +30,7 @@ final class LabelSearch {
     ///
     /// @param size the size of the file
     static @Nullable Label find(ByteSource file, long size, long salt) {
-        return new LabelSearch(file, salt).searchBackwards(size);
+        return new LabelRecovery(file, salt).searchBackwards(size);
     }
 
     private @Nullable Label searchBackwards(long size) {
