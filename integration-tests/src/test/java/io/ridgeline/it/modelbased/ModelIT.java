@@ -69,13 +69,15 @@ class ModelIT {
     }
 
     /// Only a single node must restore a damaged tombstone by itself, and only a cluster can
-    /// outvote a wrong clock.
+    /// outvote a wrong clock. A backup reads from one replica, so single nodes suffice for its
+    /// race.
     private static Plan fixedPlan(long seed) {
         Plan plan = Plan.of(seed, 1);
         if (!plan.shape().isReplicated()) {
             return plan.including(Operation.DAMAGE_TOMBSTONE);
         }
-        return plan.shape().hasFiles() ? plan.including(Operation.SHIFT_CLOCK) : plan;
+        Plan shorter = plan.without(Operation.BACK_UP_DURING_TRIMS);
+        return plan.shape().hasFiles() ? shorter.including(Operation.SHIFT_CLOCK) : shorter;
     }
 
     private DynamicTest test(String name, Plan plan) {

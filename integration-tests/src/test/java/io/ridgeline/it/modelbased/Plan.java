@@ -18,8 +18,8 @@ record Plan(Shape shape, List<Step> steps) {
     private static final int FIRST_APPENDS = 6;
 
     /// {@return the plan of a seed} Each round has all cheap operations and some costly ones, in a
-    /// random order. Four seeds in a row, from a multiple of four, have every kind of cluster and
-    /// every operation.
+    /// random order, and then those that end a round. Four seeds in a row, from a multiple of four,
+    /// have every kind of cluster and every operation.
     static Plan of(long seed, int rounds) {
         int place = Math.floorMod(seed, Shape.values().length);
         Shape shape = List.of(Shape.values()).get(place);
@@ -29,6 +29,9 @@ record Plan(Shape shape, List<Step> steps) {
                 new ArrayList<>(Collections.nCopies(FIRST_APPENDS, Operation.APPEND));
         for (int i = 0; i < rounds; i++) {
             operations.addAll(round(dealCostly(shape, dealer), random));
+            Stream.of(Operation.values())
+                    .filter(operation -> operation.endsRound() && operation.appliesTo(shape))
+                    .forEach(operations::add);
         }
         return new Plan(
                 shape,
@@ -40,7 +43,7 @@ record Plan(Shape shape, List<Step> steps) {
     /// {@return the costly operations for one kind of cluster, when all are dealt out evenly}
     private static List<Operation> dealCostly(Shape wanted, SplittableRandom dealer) {
         List<Operation> deck = new ArrayList<>(List.of(Operation.values()));
-        deck.removeIf(operation -> operation.stepsPerRound() > 0);
+        deck.removeIf(operation -> operation.stepsPerRound() > 0 || operation.endsRound());
         Collections.shuffle(deck, dealer);
         Map<Operation, Shape> dealt = new EnumMap<>(Operation.class);
         for (Operation operation : deck) {
@@ -75,6 +78,11 @@ record Plan(Shape shape, List<Step> steps) {
                 : new Plan(
                         shape,
                         Stream.concat(steps.stream(), Stream.of(new Step(operation, 1))).toList());
+    }
+
+    Plan without(Operation operation) {
+        return new Plan(
+                shape, steps.stream().filter(step -> step.operation() != operation).toList());
     }
 
     /// {@return the plan that [#toString] describes}

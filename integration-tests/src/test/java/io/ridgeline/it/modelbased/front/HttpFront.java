@@ -4,6 +4,8 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ridgeline.it.modelbased.expected.Erasure;
 import io.ridgeline.it.modelbased.expected.Event;
@@ -19,6 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.IntStream;
 
 /// The HTTP API of one node. Like a browser, it revalidates the responses that have an `ETag`.
 public final class HttpFront implements Front {
@@ -122,6 +125,23 @@ public final class HttpFront implements Front {
                                 ? condition.put("expect", "none")
                                 : condition.put("expect", first.version() - 1));
         send("POST", "/transactions", body);
+    }
+
+    /// Appends one event for each secret, with tags that no other event has.
+    public void appendBulk(
+            StreamId stream, List<String> secrets, int paddingBytes, int tagsPerEvent) {
+        ArrayNode events = JsonNodeFactory.instance.arrayNode();
+        for (String secret : secrets) {
+            ObjectNode event =
+                    JsonEvents.address(stream)
+                            .put("type", "Bulk")
+                            .put("data", secret + "~".repeat(paddingBytes));
+            ObjectNode tags = event.putObject("tags");
+            IntStream.range(0, tagsPerEvent)
+                    .forEach(tag -> tags.put("t" + tag, Integer.toString(secret.hashCode())));
+            events.add(event);
+        }
+        send("POST", "/events", events);
     }
 
     @Override

@@ -3,6 +3,8 @@ package io.ridgeline.it.modelbased.step;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.base.Suppliers;
+import io.ridgeline.cli.backup.BackupWriter;
 import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.Source;
 import io.ridgeline.it.modelbased.check.ErasureChecks;
@@ -15,9 +17,15 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.function.Supplier;
 
 /// Creates, prunes, scrubs and damages backups.
 final class BackupSteps {
+    /// Ten of these fill the first file of a backup, after which it reports its progress.
+    private static final int BALLAST_BYTES = 500_000;
+
+    private static final int BALLAST_EVENTS = 12;
+
     private BackupSteps() {}
 
     static void backUp(Run run) {
@@ -38,6 +46,45 @@ final class BackupSteps {
                         .json();
         assertThat(created.get("backup").asInt()).isEqualTo(backup.number());
         return backup;
+    }
+
+    /// Lets the nodes purge events between the cut of a backup and their download. The backup can
+    /// then be whole only with the state after the trims.
+    static void backUpDuringTrims(Run run) {
+        boolean isFull = run.choices().oneIn(3);
+        Ballast ballast = new Ballast(run);
+        for (int i = 0; i < BALLAST_EVENTS; i++) {
+            ballast.append(1, BALLAST_BYTES, 0);
+        }
+        // The last event is in the open segment, which is not purged.
+        RecordedEvent notYetCopied = ballast.stored(BALLAST_EVENTS - 2);
+        // It runs once, and holds up the downloads of all partitions.
+        Supplier<Boolean> race =
+                Suppliers.memoize(() -> {
+                    if (!run.events().readable().isEmpty()) {
+                        DeletionSteps.trim(run);
+                    }
+                    ballast.trim();
+                    ballast.awaitPurge(notYetCopied);
+                    return true;
+                });
+        run.note("begin a" + (isFull ? " full" : "n incremental") + " backup");
+        try {
+            BackupWriter.Result result =
+                    BackupWriter.create(
+                            run.client(),
+                            new io.ridgeline.cli.backup.BackupFolder(run.backups().path()),
+                            isFull,
+                            _ -> {
+                                var _ = race.get();
+                            });
+            assertThat(result.mayLackEvents()).as("whether the backup lacks events").isFalse();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        BackupFolder.Backup backup = run.backups().add(isFull, run.model());
+        verify(run);
+        RestoreSteps.prove(run, backup);
     }
 
     static BackupFolder.Backup any(Run run) {

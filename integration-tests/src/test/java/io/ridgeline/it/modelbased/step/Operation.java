@@ -54,9 +54,11 @@ public enum Operation {
     DAMAGE_EVENT(0, DamageSteps::damageEvent, "Admin/VerifyReplica"),
     DAMAGE_TOMBSTONE(0, DamageSteps::damageTombstone, ""),
     DAMAGE_RULES(0, DamageSteps::damageRules, ""),
-    FILL_DISK(0, FaultSteps::fillDisk, ""),
+    FILL_DISK(0, FullDiskSteps::fillDisk, ""),
     SHIFT_CLOCK(0, FaultSteps::shiftClock, "Admin/TransferPartition"),
-    RECOVER(0, RecoverySteps::recover, "Admin/RecoverPartition Admin/RejoinPartition");
+    RECOVER(0, RecoverySteps::recover, "Admin/RecoverPartition Admin/RejoinPartition"),
+    BACK_UP_DURING_TRIMS(0, BackupSteps::backUpDuringTrims, ""),
+    ZERO_RANGE(0, ZeroingSteps::zeroRange, "");
 
     private final int stepsPerRound;
 
@@ -76,10 +78,15 @@ public enum Operation {
         return stepsPerRound;
     }
 
+    /// {@return whether each round ends with it, since it needs the files that a round leaves}
+    public boolean endsRound() {
+        return this == BACK_UP_DURING_TRIMS || this == ZERO_RANGE;
+    }
+
     public boolean appliesTo(Shape shape) {
         return switch (this) {
             case RECOVER -> shape.isReplicated();
-            case FILL_DISK -> shape.hasFiles();
+            case FILL_DISK, ZERO_RANGE -> shape.hasFiles();
             default -> true;
         };
     }
