@@ -22,5 +22,9 @@ sealed interface DiskWrite {
     /// Makes a replica blank: a new storage id and an empty log.
     record Format(PartitionId partition, UUID storageId) implements DiskWrite {}
 
+    /// Gives a replica another identity, and leaves its log.
+    record Restore(PartitionId partition, UUID storageId, HardState hardState)
+            implements DiskWrite {}
+
     record Repair(PartitionId partition, long index) implements DiskWrite {}
 }

@@ -344,6 +344,10 @@ public final class SimDisk implements DurableState {
                 image.secondHardCopyBad = false;
                 observer.onHardState(node, partition, image.storageId, hardState);
             }
+            case DiskWrite.Restore(PartitionId partition, UUID storageId, HardState hardState) -> {
+                image.storageId = storageId;
+                apply(new DiskWrite.Save(partition, hardState));
+            }
             case DiskWrite.Format(PartitionId partition, UUID storageId) ->
                     images.put(partition, new LogImage(storageId, HardState.initial(name)));
         }

@@ -261,6 +261,15 @@ final class SimLog implements PartitionLog {
     }
 
     @Override
+    public void restore(UUID storageId, HardState hardState) {
+        bucket.checkOpen();
+        this.storageId = storageId;
+        this.hardState = hardState;
+        bucket.write(new DiskWrite.Restore(partition, storageId, hardState));
+        bucket.sync();
+    }
+
+    @Override
     public void format() {
         bucket.checkOpen();
         entries.clear();
