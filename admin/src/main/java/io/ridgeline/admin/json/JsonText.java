@@ -23,6 +23,8 @@ public final class JsonText {
     /// Creates parsers and generators.
     public static final JsonFactory FACTORY = factory(0);
 
+    private static final int SNIFFED_BYTES = 256;
+
     private JsonText() {}
 
     /// {@return a factory for parsers and generators} Field names are data here, so they are not
@@ -148,5 +150,17 @@ public final class JsonText {
             }
             depth += token.isStructStart() ? 1 : token.isStructEnd() ? -1 : 0;
         } while (parser.nextToken() != null || depth > 0);
+    }
+
+    /// {@return whether data begins with a control character that texts do not have} Nodes do not
+    /// check content types, so binary data can claim to be JSON.
+    public static boolean isBinary(ByteBuffer data) {
+        for (int i = 0; i < Math.min(data.remaining(), SNIFFED_BYTES); i++) {
+            byte b = data.get(data.position() + i);
+            if (b >= 0 && b < ' ' && b != '\t' && b != '\n' && b != '\r') {
+                return true;
+            }
+        }
+        return false;
     }
 }

@@ -1,5 +1,6 @@
 package io.ridgeline.cli.cluster;
 
+import io.ridgeline.admin.AuditText;
 import io.ridgeline.api.v1.AuditRecord;
 import io.ridgeline.api.v1.ListAuditRecordsRequest;
 import io.ridgeline.cli.command.Converters;
@@ -72,7 +73,7 @@ public final class AuditCommand extends MonitoringCommand {
                     each.getNode(),
                     each.getResult(),
                     each.getOperation(),
-                    each.getRequest());
+                    AuditText.summary(each.getRequest()));
         }
         print(newest, table, "no audit records");
     }

@@ -1,5 +1,6 @@
 package io.ridgeline.console;
 
+import io.ridgeline.admin.AuditText;
 import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.api.v1.ListAuditRecordsRequest;
 import io.ridgeline.api.v1.Subscriber;

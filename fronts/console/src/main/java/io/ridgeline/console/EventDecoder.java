@@ -23,7 +23,6 @@ import org.jspecify.annotations.Nullable;
 /// stay undecoded. For one thread at a time.
 final class EventDecoder {
     private static final int DATA_BYTES_MAX = 1 << 20;
-    private static final int SNIFFED_BYTES = 256;
 
     private static final Duration BUDGET = Duration.ofSeconds(5);
 
@@ -77,7 +76,7 @@ final class EventDecoder {
 
     private Result decode(RecordedEvent event, boolean explains) {
         if (event.isSkipped()
-                || (JsonText.isJsonType(event.contentType()) && !isBinary(event.data()))) {
+                || (JsonText.isJsonType(event.contentType()) && !JsonText.isBinary(event.data()))) {
             return new Plain();
         } else if (outage != null) {
             return outage;
@@ -124,7 +123,7 @@ final class EventDecoder {
             return new Failed(
                     "the data does not match schema %d: %s".formatted(key.schemaId(), mismatch));
         }
-        return isBinary(data)
+        return JsonText.isBinary(data)
                 ? new Failed("the plugin %s cannot show this data".formatted(loaded.format()))
                 : new Plain();
     }
@@ -159,17 +158,5 @@ final class EventDecoder {
                     "this node cannot parse schema %d: %s"
                             .formatted(key.schemaId(), e.getMessage()));
         }
-    }
-
-    /// {@return whether data begins with a control character that texts do not have} Nodes do not
-    /// check content types, so binary data can claim to be JSON.
-    static boolean isBinary(ByteBuffer data) {
-        for (int i = 0; i < Math.min(data.remaining(), SNIFFED_BYTES); i++) {
-            byte b = data.get(data.position() + i);
-            if (b >= 0 && b < ' ' && b != '\t' && b != '\n' && b != '\r') {
-                return true;
-            }
-        }
-        return false;
     }
 }

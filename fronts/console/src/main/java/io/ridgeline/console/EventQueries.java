@@ -3,6 +3,7 @@ package io.ridgeline.console;
 import io.ridgeline.admin.Plurals;
 import io.ridgeline.admin.json.ClientJson;
 import io.ridgeline.admin.json.JsonFields;
+import io.ridgeline.admin.json.JsonText;
 import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.EventIterator;
 import io.ridgeline.client.Read;
@@ -175,7 +176,7 @@ final class EventQueries {
         if (decoding instanceof EventDecoder.Decoded decoded) {
             return beginning(decoded.json(), PREVIEW_BYTES);
         }
-        return EventDecoder.isBinary(data)
+        return JsonText.isBinary(data)
                 ? Plurals.counted(data.remaining(), "byte") + " of binary data"
                 : new String(beginning(data, PREVIEW_BYTES), StandardCharsets.UTF_8);
     }

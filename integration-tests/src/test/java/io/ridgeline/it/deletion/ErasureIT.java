@@ -236,7 +236,9 @@ class ErasureIT {
         assertThat(placesWith("SECRET")).isEmpty();
         assertThat(ByteSearch.inBackups(folder.resolve("backups"), "SECRET")).isEmpty();
         assertThat(cluster.logs()).doesNotContain("SECRET");
-        assertThat(cli().run("audit").out()).contains("Erase", "person-1").doesNotContain("SECRET");
+        assertThat(cli().run("audit").out())
+                .contains("Erase", "person-1")
+                .doesNotContain("SECRET", "\"person-1\"");
         assertThat(publicEvents()).hasSize(6).containsExactlyInAnyOrderElementsOf(others);
         assertThat(erased("orders")).containsExactly(false, true, false);
         assertThat(cli().run("partition", "verify", "--all", "--timeout", "60s").exit()).isZero();

@@ -1,4 +1,4 @@
-package io.ridgeline.console;
+package io.ridgeline.admin;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.TextFormat;
@@ -17,11 +17,12 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /// Turns the request of an audit record, which is in protobuf's text format, into names and values
 /// for people. It needs no descriptors, so it also reads the records of other releases, and those
 /// that were cut off at their limit.
-final class AuditText {
+public final class AuditText {
     /// The beginning of a message, its end, or a field with a string or another value.
     private static final Pattern TOKEN =
             Pattern.compile(
@@ -50,18 +51,27 @@ final class AuditText {
     private AuditText() {}
 
     /// {@return whether the end of a request may be missing}
-    static boolean isCut(String request) {
+    public static boolean isCut(String request) {
         return request.length() >= REQUEST_LENGTH_MAX;
     }
 
     /// {@return the values by their names, in the order of the request} Those of a repeated field
     /// are joined, and repeated messages are numbered.
-    static Map<String, String> fields(String request) {
+    public static Map<String, String> fields(String request) {
         Map<String, String> fields = new LinkedHashMap<>();
         for (Field field : parse(request)) {
             fields.merge(label(field), field.value(), (one, other) -> one + ", " + other);
         }
         return fields;
+    }
+
+    /// {@return the [#fields] as one text, such as `partition: 7; target: n2`}
+    public static String summary(String request) {
+        String summary =
+                fields(request).entrySet().stream()
+                        .map(field -> field.getKey() + ": " + field.getValue())
+                        .collect(Collectors.joining("; "));
+        return isCut(request) ? summary + " (cut off)" : summary;
     }
 
     private static List<Field> parse(String request) {
@@ -151,7 +161,7 @@ final class AuditText {
             return escaped;
         }
         ByteBuffer buffer = bytes.asReadOnlyByteBuffer();
-        String text = EventDecoder.isBinary(buffer) ? null : JsonText.utf8(buffer.duplicate());
+        String text = JsonText.isBinary(buffer) ? null : JsonText.utf8(buffer.duplicate());
         if (text != null) {
             return isCut ? text + "…" : text;
         } else if (name.endsWith("id") && bytes.size() == UUID_BYTES) {

@@ -1,4 +1,4 @@
-package io.ridgeline.console;
+package io.ridgeline.admin;
 
 import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
