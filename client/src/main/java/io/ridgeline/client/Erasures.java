@@ -32,6 +32,9 @@ public final class Erasures {
     /// events may be erased: call it again.
     ///
     /// It also erases the snapshots that the adapters keep of the affected streams.
+    ///
+    /// @return no events after a misspelt name, as after a repeat. So check the result of a first
+    ///   attempt
     public EraseResult erase(Erase events) {
         List<EraseResponse> responses = new ArrayList<>();
         for (EraseRequest request : events.toRequests(false)) {

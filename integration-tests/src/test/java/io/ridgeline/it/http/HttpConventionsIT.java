@@ -58,6 +58,22 @@ class HttpConventionsIT {
     }
 
     @Test
+    void anErasureThatFindsNothingGetsAWarning() {
+        http.append("/streams/person-1", "{'type':'A'}");
+
+        for (String dryRun : List.of("true", "false")) {
+            for (String stream : List.of("preson-1", "person-1")) {
+                var response =
+                        http.with("{'stream':'%s','dryRun':%s}".formatted(stream, dryRun))
+                                .post("/erasures");
+                assertThat(response.statusCode()).isEqualTo(200);
+                assertThat(String.valueOf(response.header("Warning")).contains("nothing matches"))
+                        .isEqualTo(stream.equals("preson-1"));
+            }
+        }
+    }
+
+    @Test
     void aPrefixThatEndsWithAStarIsLiteralAndGetsAWarning() {
         http.append("/streams/star-1", "{'type':'A'}");
         assertThat(http.types("/events?prefix=star-*")).isEmpty();

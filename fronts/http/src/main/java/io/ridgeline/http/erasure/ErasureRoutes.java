@@ -32,6 +32,10 @@ public final class ErasureRoutes {
     private static final List<String> SELECTIONS = List.of("stream", "key", "tag", "event");
     private static final int EXAMPLES_MAX = 10;
 
+    /// Not an error, since the repeat of an erasure finds nothing either.
+    private static final String NO_MATCH_WARNING =
+            "299 ridgeline \"nothing matches, or it is erased already; check the selection and its partitionKey\"";
+
     private ErasureRoutes() {}
 
     /// {@return the routes}
@@ -52,12 +56,14 @@ public final class ErasureRoutes {
                 .compose(request ->
                         exchange.call(ErasureGrpc.getEraseMethod(), request)
                                 .compose(first -> finish(exchange, request, result(first)))
-                                .onSuccess(result ->
-                                        exchange.reply()
-                                                .send(
-                                                        200,
-                                                        ErasureJson.result(
-                                                                result, request.getDryRun()))));
+                                .onSuccess(result -> answer(exchange, request, result)));
+    }
+
+    private static void answer(Exchange exchange, EraseRequest request, EraseResult result) {
+        if (result.events() == 0 && !result.isLowerBound()) {
+            exchange.reply().header("Warning", NO_MATCH_WARNING);
+        }
+        exchange.reply().send(200, ErasureJson.result(result, request.getDryRun()));
     }
 
     /// Repeats a call that has run out of time.
