@@ -16,6 +16,7 @@ import io.ridgeline.client.internal.OrdinalLayout;
 import io.ridgeline.client.internal.PositionCodec;
 import io.ridgeline.client.internal.QueriedPlaces;
 import io.ridgeline.client.internal.Slots;
+import io.ridgeline.client.internal.Traces;
 import io.ridgeline.client.internal.Utf8;
 import java.io.IOException;
 import java.time.Duration;
@@ -23,6 +24,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +57,11 @@ public final class Append {
     private @Nullable String partitionKey;
     private @Nullable Duration timeout;
     private String traceparent = "";
+    private @Nullable String tracestate;
+
+    /// The state of the trace, if its parent comes from an event.
+    private String tracestateOfEvent = "";
+
     private long afterOrdinal;
     private long erasureNotices = -1;
     private long firstVersion;
@@ -153,6 +160,7 @@ public final class Append {
         EventData added = client.correlates() ? Correlation.addTo(event) : event;
         if (traceparent.isEmpty()) {
             traceparent = added.traceparent();
+            tracestateOfEvent = Correlation.addedTracestate(added);
         }
         events.add(added);
         streamOfEvent.add(streamBytes);
@@ -187,6 +195,16 @@ public final class Append {
     ///   invalid one is ignored
     public Append traceparent(String header) {
         traceparent = header;
+        tracestateOfEvent = "";
+        return this;
+    }
+
+    /// Passes the values of vendors on to the spans of the [trace][#traceparent].
+    ///
+    /// @param header like the header `tracestate` of W3C Trace Context; members beyond 512
+    ///   characters are left out
+    public Append tracestate(String header) {
+        tracestate = header;
         return this;
     }
 
@@ -324,7 +342,10 @@ public final class Append {
                 AppendRequest.newBuilder()
                         .setTimeoutMillis(timeoutMillis)
                         .setAfterOrdinal(Math.max(afterOrdinal, client.highestOrdinal()))
-                        .setTraceparent(traceparent);
+                        .setTraceparent(traceparent)
+                        .setTracestate(
+                                Traces.shortened(
+                                        Objects.requireNonNullElse(tracestate, tracestateOfEvent)));
         if (partitionKey != null) {
             request.setPartitionKeyBytes(ByteString.copyFrom(Utf8.encode(partitionKey)));
         }

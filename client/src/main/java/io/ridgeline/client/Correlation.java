@@ -14,6 +14,7 @@ import java.util.Optional;
 /// | member | value |
 /// | --- | --- |
 /// | `traceparent` | the thread's W3C trace context in OpenTelemetry, or else that of the cause |
+/// | `tracestate` | the values of vendors in the same context, if it has any |
 /// | `$causationId` | the id of the cause |
 /// | `$correlationId` | that of the cause, or else the id of the cause |
 ///
@@ -23,6 +24,7 @@ import java.util.Optional;
 /// An append that differs from an earlier one only in its trace context is a repeat of it.
 public final class Correlation {
     private static final String TRACEPARENT = "traceparent";
+    private static final String TRACESTATE = "tracestate";
     private static final String CAUSATION_ID = "$causationId";
     private static final String CORRELATION_ID = "$correlationId";
 
@@ -42,7 +44,9 @@ public final class Correlation {
     public static Scope causedBy(RecordedEvent event) {
         CurrentCause current = CurrentCause.ofThread();
         RecordedEvent outer = current.event;
-        Runnable leaveTrace = Traces.enter(traceparent(event).orElse(""));
+        Map<String, String> members = members(event);
+        Runnable leaveTrace =
+                Traces.enter(traceparent(members).orElse(""), tracestate(members).orElse(""));
         current.event = event;
         return () -> {
             current.event = outer;
@@ -64,13 +68,18 @@ public final class Correlation {
             return event;
         }
         Map<String, String> ofCause = cause == null ? Map.of() : members(cause);
+        String state = Traces.currentState();
         if (trace.isEmpty()) {
             trace = traceparent(ofCause).orElse("");
+            state = tracestate(ofCause).map(Traces::shortened).orElse("");
         }
         // Nodes overlook the trace context of a repeat only if it comes first.
         Map<String, String> added = new LinkedHashMap<>();
-        if (!trace.isEmpty()) {
+        if (!trace.isEmpty() && !own.containsKey(TRACEPARENT)) {
             added.put(TRACEPARENT, trace);
+            if (!state.isEmpty()) {
+                added.put(TRACESTATE, state);
+            }
         }
         if (cause != null) {
             added.put(CAUSATION_ID, cause.id().toString());
@@ -108,6 +117,25 @@ public final class Correlation {
 
     private static Optional<String> traceparent(Map<String, String> members) {
         return member(members, TRACEPARENT).filter(Traces::isValid);
+    }
+
+    /// {@return the values of vendors in the trace context of an event; empty if it has none, or no
+    /// valid [#traceparent(RecordedEvent)]}
+    public static Optional<String> tracestate(RecordedEvent event) {
+        return tracestate(members(event));
+    }
+
+    /// {@return the state of the trace that [#addTo] has given an event; empty for none}
+    static String addedTracestate(EventData event) {
+        return event.traceparent().isEmpty()
+                ? ""
+                : MetadataFields.read(ByteBuffer.wrap(event.metadataShared()))
+                        .flatMap(Correlation::tracestate)
+                        .orElse("");
+    }
+
+    private static Optional<String> tracestate(Map<String, String> members) {
+        return traceparent(members).flatMap(parent -> member(members, TRACESTATE));
     }
 
     private static Map<String, String> members(RecordedEvent event) {

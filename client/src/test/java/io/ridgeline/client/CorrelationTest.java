@@ -2,6 +2,7 @@ package io.ridgeline.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.opentelemetry.api.trace.Span;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -9,6 +10,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class CorrelationTest {
     private static final String TRACE = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01";
+    private static final String STATE = "dd=s:1,ot=th:8";
     private static final UUID CAUSE = new UUID(1, 2);
 
     private static EventData event(String metadata) {
@@ -17,6 +19,7 @@ class CorrelationTest {
 
     private static String expand(String metadata) {
         return metadata.replace("TRACE", "\"traceparent\":\"" + TRACE + "\"")
+                .replace("STATE", "\"tracestate\":\"" + STATE + "\"")
                 .replace("CAUSE", "\"$causationId\":\"" + CAUSE + "\"")
                 .replace("CHAIN", "\"$correlationId\":\"" + CAUSE + "\"");
     }
@@ -30,6 +33,9 @@ class CorrelationTest {
                     {TRACE}                  | ' { } '              | {TRACE,CAUSE,CHAIN}
                     {"a":[1],TRACE}          | { "b": {"c":1.0} }   | {TRACE,CAUSE,CHAIN, "b": {"c":1.0} }
                     {"$correlationId":"x\\""} | {}                   | {CAUSE,"$correlationId":"x\\""}
+                    {STATE,TRACE}            | {"b":1}              | {TRACE,STATE,CAUSE,CHAIN,"b":1}
+                    {TRACE,STATE}            | {"traceparent":"x"}  | {CAUSE,CHAIN,"traceparent":"x"}
+                    {STATE}                  | ''                   | {CAUSE,CHAIN}
                     {"traceparent":"bad"}    | {"$correlationId":7} | {CAUSE,"$correlationId":7}
                     not JSON                 | {"$causationId":"m"} | {CHAIN,"$causationId":"m"}
                     {TRACE}                  | [1]                  | [1]
@@ -43,6 +49,24 @@ class CorrelationTest {
         }
 
         assertThat(StoredEvents.of(effect).metadataText()).isEqualTo(expand(expected));
+    }
+
+    @Test
+    void aScopeContinuesTheStateOfItsTrace() {
+        try (var _ = Correlation.causedBy(StoredEvents.of(event("{TRACE,STATE}")))) {
+            assertThat(Span.current().getSpanContext().getTraceState().get("ot")).isEqualTo("th:8");
+        }
+    }
+
+    @Test
+    void aLongStateLosesWholeMembersAtItsEnd() {
+        String kept = "a=" + "1".repeat(254) + ",b=" + "2".repeat(253);
+        EventData cause = event("{TRACE,\"tracestate\":\"" + kept + ",c=3\"}");
+
+        try (var _ = Correlation.causedBy(StoredEvents.of(cause))) {
+            assertThat(Correlation.tracestate(StoredEvents.of(Correlation.addTo(event("")))))
+                    .contains(kept);
+        }
     }
 
     @Test

@@ -415,6 +415,12 @@ class SingleReplicaTest {
                         {}        | {B}       | a | true
                         {A,"k":1} | {B,"k":1} | a | true
                         {"k":1}   | {B,"k":1} | a | true
+                        {A,"tracestate":"a=1"}       | {B,"tracestate":"b=\\"2"} | a | true
+                        {A,"tracestate":"a=1","k":1} | {B,"k":1}                  | a | true
+                        {A,"tracestate":"a=1"}       | ''                         | a | true
+                        {A,"tracestate":"own"}       | {"tracestate":"own"}       | a | true
+                        {"tracestate":"a=1"}         | {"tracestate":"b=2"}       | a | false
+                        {A,"tracestate":"a=1","k":1} | {B,"tracestate":"a=1"}     | a | false
                         {A}       | {B}       | b | false
                         {A,"k":1} | {B,"k":2} | a | false
                         {A,"k":1} | {B}       | a | false

@@ -4,15 +4,20 @@ import io.opentelemetry.api.trace.Span;
 import io.opentelemetry.api.trace.SpanContext;
 import io.opentelemetry.api.trace.TraceFlags;
 import io.opentelemetry.api.trace.TraceState;
+import io.opentelemetry.api.trace.TraceStateBuilder;
 import io.opentelemetry.context.Scope;
+import java.util.StringJoiner;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The trace context of the current thread, as a W3C `traceparent`. It comes from OpenTelemetry, if
-/// the application has that.
+/// The trace context of the current thread, as a W3C `traceparent` and `tracestate`. It comes from
+/// OpenTelemetry, if the application has that.
 public final class Traces {
     private static final Pattern TRACEPARENT =
             Pattern.compile("00-([0-9a-f]{32})-([0-9a-f]{16})-([0-9a-f]{2})");
+
+    /// The length that the specification asks to pass on at least.
+    private static final int STATE_LENGTH_MAX = 512;
 
     private static final boolean HAS_OPEN_TELEMETRY =
             Libraries.has("io.opentelemetry.api.trace.Span");
@@ -29,12 +34,28 @@ public final class Traces {
         return HAS_OPEN_TELEMETRY ? OpenTelemetry.current() : "";
     }
 
+    /// {@return the `tracestate` of the current context; empty if it has none}
+    public static String currentState() {
+        return HAS_OPEN_TELEMETRY ? shortened(OpenTelemetry.currentState()) : "";
+    }
+
+    /// {@return a `tracestate` without the members at its end that exceed its limit}
+    public static String shortened(String tracestate) {
+        return tracestate.length() <= STATE_LENGTH_MAX
+                ? tracestate
+                : tracestate.substring(
+                        0, Math.max(0, tracestate.lastIndexOf(',', STATE_LENGTH_MAX)));
+    }
+
     /// Makes a context the current one, unless it is invalid.
     ///
+    /// @param tracestate its invalid members are left out
     /// @return restores the previous one
-    public static Runnable enter(String traceparent) {
+    public static Runnable enter(String traceparent, String tracestate) {
         Matcher parts = TRACEPARENT.matcher(traceparent);
-        return HAS_OPEN_TELEMETRY && parts.matches() ? OpenTelemetry.enter(parts) : () -> {};
+        return HAS_OPEN_TELEMETRY && parts.matches()
+                ? OpenTelemetry.enter(parts, tracestate)
+                : () -> {};
     }
 
     /// Is loaded only if the library is there.
@@ -51,14 +72,36 @@ public final class Traces {
                     : "";
         }
 
+        static String currentState() {
+            StringJoiner members = new StringJoiner(",");
+            Span.current()
+                    .getSpanContext()
+                    .getTraceState()
+                    .forEach((key, value) -> members.add(key + "=" + value));
+            return members.toString();
+        }
+
+        private static TraceState parseState(String tracestate) {
+            TraceStateBuilder state = TraceState.builder();
+            String[] members = tracestate.split(",", -1);
+            // The builder puts each member in front of the others.
+            for (int i = members.length - 1; i >= 0; i--) {
+                String[] keyAndValue = members[i].strip().split("=", 2);
+                if (keyAndValue.length == 2) {
+                    state.put(keyAndValue[0], keyAndValue[1]);
+                }
+            }
+            return state.build();
+        }
+
         @SuppressWarnings("MustBeClosedChecker") // The result closes it.
-        static Runnable enter(Matcher parts) {
+        static Runnable enter(Matcher parts, String tracestate) {
             SpanContext parent =
                     SpanContext.createFromRemoteParent(
                             parts.group(1),
                             parts.group(2),
                             TraceFlags.fromHex(parts.group(3), 0),
-                            TraceState.getDefault());
+                            parseState(tracestate));
             Scope scope = Span.wrap(parent).makeCurrent();
             return scope::close;
         }

@@ -7,6 +7,10 @@ import static org.assertj.core.api.Assertions.tuple;
 import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.MetadataUtils;
+import io.opentelemetry.api.trace.Span;
+import io.opentelemetry.api.trace.SpanContext;
+import io.opentelemetry.api.trace.TraceFlags;
+import io.opentelemetry.api.trace.TraceState;
 import io.restassured.RestAssured;
 import io.ridgeline.api.v1.EventStoreGrpc;
 import io.ridgeline.api.v1.GetNodeDetailsRequest;
@@ -377,7 +381,7 @@ class MonitoringIT {
     }
 
     @Test
-    void theHeadersOfARequestCanCarryItsTrace() {
+    void everyFrontPassesOnTheTraceWithItsState() {
         String trace = "c".repeat(32);
         Metadata headers = new Metadata();
         headers.put(
@@ -395,7 +399,33 @@ class MonitoringIT {
                 .post("/streams/traced")
                 .then()
                 .statusCode(201);
+        try (RidgelineClient client =
+                RidgelineClient.builder()
+                        .servers("127.0.0.1:" + cluster.node(2).port())
+                        .correlate()
+                        .build()) {
+            client.append("traced")
+                    .event("Seen", "{}")
+                    .tracestate("dd=s:1")
+                    .traceparent("00-" + trace + "-3333333333333333-01")
+                    .send();
+            try (var _ =
+                    Span.wrap(
+                                    SpanContext.create(
+                                            trace,
+                                            "4444444444444444",
+                                            TraceFlags.getSampled(),
+                                            TraceState.builder().put("dd", "s:1").build()))
+                            .makeCurrent()) {
+                client.append("traced").event("Seen", "{}").send();
+            }
+        }
 
+        // The Java client may go to the coordinator directly.
+        eventually(() ->
+                assertThat(List.of("3333333333333333", "4444444444444444"))
+                        .map(parent -> tree(trace, parent))
+                        .allMatch(tree -> tree.startsWith("append@")));
         eventually(() ->
                 assertThat(List.of("1111111111111111", "2222222222222222"))
                         .map(parent -> tree(trace, parent))

@@ -291,8 +291,8 @@ public final class Events {
     /// type, schema, tags, metadata and data}
     ///
     /// Creation time, sequence and version may differ (M11). So may a W3C `traceparent` that is the
-    /// first member of the metadata, unless one of the events is purged. If one of the events is
-    /// erased, only their ids and streams are compared.
+    /// first member of the metadata, and a `tracestate` after it, unless one of the events is
+    /// purged. If one of the events is erased, only their ids and streams are compared.
     public boolean sameContent(Events other) {
         if (idHigh() != other.idHigh()
                 || idLow() != other.idLow()

@@ -8,6 +8,7 @@ import static io.ridgeline.api.v1.AppendRequest.FIRST_VERSION_FIELD_NUMBER;
 import static io.ridgeline.api.v1.AppendRequest.PARTITION_KEY_FIELD_NUMBER;
 import static io.ridgeline.api.v1.AppendRequest.TIMEOUT_MILLIS_FIELD_NUMBER;
 import static io.ridgeline.api.v1.AppendRequest.TRACEPARENT_FIELD_NUMBER;
+import static io.ridgeline.api.v1.AppendRequest.TRACESTATE_FIELD_NUMBER;
 import static io.ridgeline.api.v1.AppendRequest.TRIM_FIELD_NUMBER;
 import static io.ridgeline.api.v1.AppendStreamRequest.APPENDS_FIELD_NUMBER;
 import static io.ridgeline.runtime.refusal.RefusedException.invalid;
@@ -35,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 /// all limits. Each instance parses one message.
 public final class AppendRequestParser {
 
-    private static final int TRACEPARENT_BYTES_MAX = 128;
+    private static final int TRACE_HEADER_BYTES_MAX = 512;
 
     private final AppendLimits limits;
     private final ProtoReader in;
@@ -141,6 +142,7 @@ public final class AppendRequestParser {
         List<NewEvent> read = new ArrayList<>(1);
         long timeoutMillis = 0;
         String traceparent = "";
+        String tracestate = "";
         long afterOrdinal = 0;
         Long erasureNotices = null;
         Long firstVersion = null;
@@ -166,7 +168,8 @@ public final class AppendRequestParser {
                     in.leave(outer);
                 }
                 case TIMEOUT_MILLIS_FIELD_NUMBER -> timeoutMillis = in.number();
-                case TRACEPARENT_FIELD_NUMBER -> traceparent = parseTraceparent();
+                case TRACEPARENT_FIELD_NUMBER -> traceparent = parseTraceHeader();
+                case TRACESTATE_FIELD_NUMBER -> tracestate = parseTraceHeader();
                 case AFTER_ORDINAL_FIELD_NUMBER -> afterOrdinal = in.number();
                 case ERASURE_NOTICES_FIELD_NUMBER -> erasureNotices = in.number();
                 case FIRST_VERSION_FIELD_NUMBER -> firstVersion = in.number();
@@ -190,7 +193,12 @@ public final class AppendRequestParser {
                         ? transaction(partitionKey, read)
                         : trim.toTransaction(partitionKey, nowMicros);
         return toParsedAppend(
-                transaction, conditions, timeoutMillis, traceparent, afterOrdinal, bytes);
+                transaction,
+                conditions,
+                timeoutMillis,
+                TraceHeaders.of(traceparent, tracestate),
+                afterOrdinal,
+                bytes);
     }
 
     /// {@return the stream whose state the writer has cached}
@@ -198,9 +206,9 @@ public final class AppendRequestParser {
         return SnapshotStreams.subjectOf(events.getFirst().stream());
     }
 
-    private String parseTraceparent() {
+    private String parseTraceHeader() {
         ByteBuffer text = in.bytes();
-        return text.remaining() > TRACEPARENT_BYTES_MAX
+        return text.remaining() > TRACE_HEADER_BYTES_MAX
                 ? ""
                 : StandardCharsets.US_ASCII.decode(text).toString();
     }
@@ -233,7 +241,7 @@ public final class AppendRequestParser {
             Transaction transaction,
             @Nullable ConditionParser conditions,
             long timeoutMillis,
-            String traceparent,
+            TraceHeaders trace,
             long afterOrdinal,
             int bytes) {
         if (afterOrdinal < 0) {
@@ -251,7 +259,7 @@ public final class AppendRequestParser {
                 conditions == null ? null : conditions.cluster(),
                 timeoutMillis(timeoutMillis),
                 Math.max(bytes, transaction.lengthBytes()),
-                TraceHeaders.of(traceparent, null),
+                trace,
                 afterOrdinal,
                 null,
                 null);
