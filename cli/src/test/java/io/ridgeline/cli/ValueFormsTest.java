@@ -129,8 +129,18 @@ class ValueFormsTest {
                     entry(
                             "DURATION",
                             meaning(
-                                    "PT1M30S", "90", "90s", "90 s", "90000ms", "1.5m", "1.5 min",
-                                    "1m30s", "PT1M30S", "90\r")),
+                                    "PT1M30S",
+                                    "90",
+                                    "90s",
+                                    "90 s",
+                                    "90000ms",
+                                    "1.5m",
+                                    "1.5 min",
+                                    "1m30s",
+                                    "PT1M30S",
+                                    "90\r",
+                                    "90 seconds",
+                                    "1 min 30 sec")),
                     entry(
                             "HOST:PORT[,…]",
                             meaning(

@@ -30,8 +30,8 @@ final class ConfigurationPage {
             2. environment variables: the key in capitals, with `_` in place of `.` and `-`, as in `RIDGELINE_MANAGEMENT_PORT`
             3. the [command line](commands.md#server-commands): `-Dkey=value`, and options such as `--port`
 
-            An unknown key or an invalid value stops the start, with a suggestion. Write durations as `250ms`, `2s`, `5m` or `1h`,
-            sizes as `64K`, `16M` or `1G` (powers of 1024), and switches as `true` or `false`.
+            An unknown key or an invalid value stops the start, with a suggestion. Write durations as `250ms`, `2s`, `5m`, `1h30m` or `7d`,
+            sizes as `64K`, `16Mi`, `16MB` or `1.5G` (all powers of 1024), and switches as `true` or `false`.
 
             Files may be in UTF-8, or in UTF-16 with a byte order mark. A comment needs a line of its own: in `ridgeline.data=/srv/events # SSD`,
             it is part of the folder's name. The node warns of such a value, and of one with quotes or a trailing space. Switches ignore all three.

@@ -1,5 +1,6 @@
 package io.ridgeline.runtime.config;
 
+import io.quarkus.runtime.configuration.MemorySize;
 import io.ridgeline.runtime.provider.InstalledProvider;
 import io.ridgeline.runtime.provider.ProviderKind;
 import io.ridgeline.runtime.provider.ProviderRegistry;
@@ -15,7 +16,9 @@ import io.smallrye.config.ConfigValidationException;
 import io.smallrye.config.PropertiesConfigSource;
 import io.smallrye.config.SmallRyeConfig;
 import io.smallrye.config.SmallRyeConfigBuilder;
+import java.math.BigInteger;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -222,6 +225,18 @@ public final class NodeConfiguration {
                     .addDiscoveredConverters()
                     // The default converter takes every unknown word for false.
                     .withConverter(Boolean.class, CONVERTER_PRIORITY, ProviderConfig::parseFlag)
+                    // These accept the same forms as providers and commands.
+                    .withConverter(
+                            Duration.class,
+                            CONVERTER_PRIORITY,
+                            text ->
+                                    text.isBlank()
+                                            ? null
+                                            : ProviderConfig.parseDurationOrSeconds(text))
+                    .withConverter(
+                            MemorySize.class,
+                            CONVERTER_PRIORITY,
+                            text -> text.isBlank() ? null : memorySize(text))
                     .withMapping(RidgelineConfig.class)
                     .withValidateUnknown(false)
                     .withSources(new PropertiesConfigSource(own, "given", 100))
@@ -229,6 +244,14 @@ public final class NodeConfiguration {
                     .getConfigMapping(RidgelineConfig.class);
         } catch (ConfigValidationException e) {
             throw invalid(e.getProblem(0).getMessage(), e);
+        }
+    }
+
+    private static MemorySize memorySize(String text) {
+        try {
+            return new MemorySize(BigInteger.valueOf(ProviderConfig.parseMemorySize(text)));
+        } catch (ArithmeticException e) {
+            throw new IllegalArgumentException("write a smaller size", e);
         }
     }
 

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ridgeline.runtime.provider.ProviderKind;
+import io.ridgeline.spi.config.ConfigKey;
 import io.ridgeline.spi.config.ConfigurationException;
+import io.ridgeline.spi.config.ProviderConfig;
 import io.ridgeline.spi.storage.EventStorageProvider;
 import io.smallrye.config.PropertiesConfigSource;
 import io.smallrye.config.SmallRyeConfigBuilder;
@@ -12,6 +14,8 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,6 +46,91 @@ class NodeConfigurationTest {
         assertThat(configuration.values().timings().writeTimeout())
                 .isEqualTo(Duration.ofSeconds(5));
         assertThat(configuration.settings()).allMatch(each -> each.source().equals("default"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            value = {
+                "1500ms     | PT1.5S  | PT1.5S",
+                "1.5s       | PT1.5S  | PT1.5S",
+                "`30 s `    | PT30S   | PT30S",
+                "30S        | PT30S   | PT30S",
+                "30 seconds | PT30S   | PT30S",
+                "2 min      | PT2M    | PT2M",
+                "1m30s      | PT1M30S | PT1M30S",
+                "PT1M30S    | PT1M30S | PT1M30S",
+                "1d         | PT24H   | PT24H",
+                "P1D        | PT24H   | PT24H",
+                // Ages such as pack-after are a provider's, where these may mean days and months.
+                "30         | PT30S   |",
+                "2M         | PT2M    |",
+                "1m30       |         |",
+                "1,5s       |         |",
+                "1mo        |         |",
+                "00:30      |         |",
+                "30s # slow |         |",
+                "99999999999999999999d | |"
+            })
+    void nodesAndProvidersAgreeOnDurationsOrRefuseThem(
+            String text, @Nullable Duration ofNode, @Nullable Duration ofProvider) {
+        String key = "ridgeline.retention.interval";
+        meansOrIsRefused(
+                () -> of(Map.of(key, text), Map.of()).values().retention().interval(),
+                ofNode,
+                key,
+                "a duration such as");
+        meansOrIsRefused(
+                () -> provider(text).duration("value"),
+                ofProvider,
+                "p.value",
+                "a duration such as");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            value = {
+                "16777216   | 16777216",
+                "16M        | 16777216",
+                "16m        | 16777216",
+                "16MB       | 16777216",
+                "16Mi       | 16777216",
+                "`16 MiB `  | 16777216",
+                "1.5G       | 1610612736",
+                "16.777     |",
+                "1,5G       |",
+                "16 Mbit    |",
+                "-16M       |",
+                "16M # fast |",
+                "99999999T  |"
+            })
+    void nodesAndProvidersAgreeOnSizesOrRefuseThem(String text, @Nullable Long bytes) {
+        String key = "ridgeline.limits.copy-rate";
+        meansOrIsRefused(
+                () -> of(Map.of(key, text), Map.of()).values().limits().copyRate().asLongValue(),
+                bytes,
+                key,
+                " size");
+        meansOrIsRefused(() -> provider(text).memorySize("value"), bytes, "p.value", "a size");
+    }
+
+    private static ProviderConfig provider(String value) {
+        return new ProviderConfig(
+                "p", List.of(new ConfigKey("value", value, "A value.")), Map.of());
+    }
+
+    private static void meansOrIsRefused(
+            Supplier<Object> parse, @Nullable Object meaning, String key, String cause) {
+        if (meaning == null) {
+            assertThatThrownBy(parse::get)
+                    .isInstanceOf(ConfigurationException.class)
+                    .hasMessageContainingAll(key, cause);
+        } else {
+            assertThat(parse.get()).isEqualTo(meaning);
+        }
     }
 
     @Test

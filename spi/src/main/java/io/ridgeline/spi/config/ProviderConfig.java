@@ -1,7 +1,9 @@
 package io.ridgeline.spi.config;
 
+import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.format.DateTimeParseException;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -16,8 +18,12 @@ import java.util.regex.Pattern;
 /// The methods that return a typed value throw [ConfigurationException] if the configured text is
 /// invalid, and [IllegalArgumentException] if the provider has not declared the key.
 public final class ProviderConfig {
-    private static final Pattern SIMPLE_DURATION = Pattern.compile("(\\d+)\\s*(ns|us|ms|s|m|h|d)");
-    private static final Pattern MEMORY_SIZE = Pattern.compile("(\\d+)\\s*([kKmMgGtT]?)(i?[bB])?");
+    private static final String NUMBER = "(\\d+(?:\\.\\d+)?)";
+    private static final Pattern DURATION_PART =
+            Pattern.compile("\\G\\s*" + NUMBER + "\\s*([a-zA-Z]+)");
+    private static final Pattern MEMORY_SIZE =
+            Pattern.compile(NUMBER + "\\s*([kmgtpe]?)i?b?", Pattern.CASE_INSENSITIVE);
+    private static final String DURATION_FORMS = "write a duration such as 250ms, 2s, 1h30m or 7d";
     private static final Pattern FLAG = Pattern.compile("([\"']?)(\\w+)\\1\\s*(#.*)?");
 
     private final String prefix;
@@ -73,14 +79,12 @@ public final class ProviderConfig {
         return parse(name, "true or false", ProviderConfig::parseFlag);
     }
 
-    /// {@return the value of a key as a duration, written `250ms`, `2s`, `5m`, or `PT2S` as in ISO
-    /// 8601}
+    /// {@return the value of a key as a duration, in the format of [#parseDuration]}
     public Duration duration(String name) {
         return parse(name, "a duration such as 250ms, 2s or 5m", ProviderConfig::parseDuration);
     }
 
-    /// {@return the value of a key as a number of bytes, written `4096`, `64K`, `16M` or `1G`
-    /// (powers of 1024)}
+    /// {@return the value of a key as a number of bytes, in the format of [#parseMemorySize]}
     public long memorySize(String name) {
         return parse(name, "a size such as 64K, 16M or 1G", ProviderConfig::parseMemorySize);
     }
@@ -100,47 +104,78 @@ public final class ProviderConfig {
         };
     }
 
-    /// Parses a duration in the format of [#duration].
+    /// Parses a duration with its unit, such as `250ms`, `1.5s`, `2 min`, `1h30m`, `7 days`, or
+    /// `PT2S` as in ISO 8601. The unit `M` is refused, since it may mean months.
     ///
     /// @throws IllegalArgumentException if the text is invalid
     public static Duration parseDuration(String text) {
-        Matcher matcher = SIMPLE_DURATION.matcher(text.trim());
-        if (!matcher.matches()) {
-            try {
-                return Duration.parse(text.trim());
-            } catch (DateTimeParseException e) {
-                throw new IllegalArgumentException("not a duration: " + text, e);
+        String parts = text.strip();
+        try {
+            if (parts.matches("(?i)[-+]?p.*")) {
+                return Duration.parse(parts);
             }
+            Duration length = sumOfParts(parts.replaceFirst("^[-+]", ""));
+            return parts.startsWith("-") ? length.negated() : length;
+        } catch (DateTimeParseException | ArithmeticException e) {
+            throw new IllegalArgumentException(DURATION_FORMS, e);
         }
-        long amount = Long.parseLong(matcher.group(1));
-        return switch (matcher.group(2)) {
-            case "ns" -> Duration.ofNanos(amount);
-            case "us" -> Duration.ofNanos(Math.multiplyExact(amount, 1_000));
-            case "ms" -> Duration.ofMillis(amount);
-            case "s" -> Duration.ofSeconds(amount);
-            case "m" -> Duration.ofMinutes(amount);
-            case "h" -> Duration.ofHours(amount);
-            default -> Duration.ofDays(amount);
+    }
+
+    /// Parses a duration like [#parseDuration], but as Quarkus does, it takes a number without a
+    /// unit for seconds, and `M` for minutes.
+    ///
+    /// @throws IllegalArgumentException if the text is invalid
+    public static Duration parseDurationOrSeconds(String text) {
+        // ISO 8601 has the same units after its PT.
+        String parts = text.strip().toLowerCase(Locale.ROOT).replaceFirst("^pt(?=[0-9])", "");
+        return parseDuration(parts.matches("[-+]?" + NUMBER) ? parts + "s" : parts);
+    }
+
+    private static Duration sumOfParts(String parts) {
+        BigDecimal nanos = BigDecimal.ZERO;
+        int end = 0;
+        for (Matcher part = DURATION_PART.matcher(parts); part.find(); end = part.end()) {
+            BigDecimal unit = BigDecimal.valueOf(unit(part.group(2)).getDuration().toNanos());
+            nanos = nanos.add(new BigDecimal(part.group(1)).multiply(unit));
+        }
+        // In 1m30, the unit of the 30 would be a guess.
+        if (end == 0 || end < parts.length()) {
+            throw new IllegalArgumentException(DURATION_FORMS);
+        }
+        BigDecimal[] seconds = nanos.divideAndRemainder(BigDecimal.valueOf(1_000_000_000));
+        return Duration.ofSeconds(seconds[0].longValueExact(), seconds[1].longValue());
+    }
+
+    private static ChronoUnit unit(String name) {
+        return switch (name.equals("M") ? name : name.toLowerCase(Locale.ROOT)) {
+            case "ns" -> ChronoUnit.NANOS;
+            case "us" -> ChronoUnit.MICROS;
+            case "ms" -> ChronoUnit.MILLIS;
+            case "s", "sec", "secs", "second", "seconds" -> ChronoUnit.SECONDS;
+            case "m", "min", "mins", "minute", "minutes" -> ChronoUnit.MINUTES;
+            case "h", "hour", "hours" -> ChronoUnit.HOURS;
+            case "d", "day", "days" -> ChronoUnit.DAYS;
+            default -> throw new IllegalArgumentException(DURATION_FORMS);
         };
     }
 
-    /// Parses a number of bytes in the format of [#memorySize].
+    /// Parses a number of bytes, such as `4096`, `64K`, `16MB`, `16Mi`, `16 MiB` or `1.5G`. All
+    /// units are powers of 1024.
     ///
     /// @throws IllegalArgumentException if the text is invalid
+    /// @throws ArithmeticException if the size exceeds a `long`
     public static long parseMemorySize(String text) {
-        Matcher matcher = MEMORY_SIZE.matcher(text.trim());
-        if (!matcher.matches()) {
-            throw new IllegalArgumentException("not a size: " + text);
+        Matcher matcher = MEMORY_SIZE.matcher(text.strip());
+        // There are no parts of bytes, so 1.000 would be a thousand.
+        if (!matcher.matches() || (matcher.group(2).isEmpty() && matcher.group(1).contains("."))) {
+            throw new IllegalArgumentException("write a size such as 4096, 64K, 16M or 1.5G");
         }
-        int shift =
-                switch (matcher.group(2).toLowerCase(Locale.ROOT)) {
-                    case "k" -> 10;
-                    case "m" -> 20;
-                    case "g" -> 30;
-                    case "t" -> 40;
-                    default -> 0;
-                };
-        return Math.multiplyExact(Long.parseLong(matcher.group(1)), 1L << shift);
+        String unit = matcher.group(2).toLowerCase(Locale.ROOT);
+        int power = unit.isEmpty() ? 0 : "kmgtpe".indexOf(unit) + 1;
+        return new BigDecimal(matcher.group(1))
+                .multiply(BigDecimal.valueOf(1L << (10 * power)))
+                .toBigInteger()
+                .longValueExact();
     }
 
     private <T> T parse(String name, String expected, Function<String, T> parser) {

@@ -3,6 +3,7 @@ package io.ridgeline.quarkus;
 import io.quarkus.runtime.annotations.ConfigPhase;
 import io.quarkus.runtime.annotations.ConfigRoot;
 import io.smallrye.config.ConfigMapping;
+import io.smallrye.config.WithConverter;
 import io.smallrye.config.WithDefault;
 
 /** The causes and trace contexts of events. */
@@ -14,5 +15,6 @@ public interface CorrelationConfig {
      * do.
      */
     @WithDefault("false")
+    @WithConverter(SwitchConverter.class)
     boolean correlate();
 }

@@ -3,6 +3,7 @@ package io.ridgeline.quarkus;
 import io.quarkus.runtime.annotations.ConfigPhase;
 import io.quarkus.runtime.annotations.ConfigRoot;
 import io.smallrye.config.ConfigMapping;
+import io.smallrye.config.WithConverter;
 import io.smallrye.config.WithDefault;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -36,6 +37,7 @@ public interface RidgelineClientConfig {
     interface Tls {
         /** Whether to encrypt connections. Each of the files switches it on, too. */
         @WithDefault("false")
+        @WithConverter(SwitchConverter.class)
         boolean enabled();
 
         /** The certificate of a private authority, in PEM. */

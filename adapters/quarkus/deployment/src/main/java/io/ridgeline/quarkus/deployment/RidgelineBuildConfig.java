@@ -2,7 +2,9 @@ package io.ridgeline.quarkus.deployment;
 
 import io.quarkus.runtime.annotations.ConfigPhase;
 import io.quarkus.runtime.annotations.ConfigRoot;
+import io.ridgeline.quarkus.SwitchConverter;
 import io.smallrye.config.ConfigMapping;
+import io.smallrye.config.WithConverter;
 import io.smallrye.config.WithDefault;
 import io.smallrye.config.WithName;
 import java.nio.file.Path;
@@ -16,6 +18,7 @@ public interface RidgelineBuildConfig {
     /** Whether to add a readiness check if the application has SmallRye Health. */
     @WithName("health.enabled")
     @WithDefault("true")
+    @WithConverter(SwitchConverter.class)
     boolean healthEnabled();
 
     /** The node for dev mode and tests. */
@@ -25,6 +28,7 @@ public interface RidgelineBuildConfig {
     interface DevServices {
         /** Whether to start a node if no servers are configured. */
         @WithDefault("true")
+        @WithConverter(SwitchConverter.class)
         boolean enabled();
 
         /**
