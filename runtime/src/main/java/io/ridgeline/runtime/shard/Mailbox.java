@@ -56,6 +56,11 @@ final class Mailbox {
         }
     }
 
+    /// {@return whether nobody holds the shard}
+    boolean isFree() {
+        return holder.get() == Holder.NONE;
+    }
+
     /// Acquires the shard for the calling thread if the owner sleeps. Otherwise the holder will see
     /// all inputs so far.
     ///

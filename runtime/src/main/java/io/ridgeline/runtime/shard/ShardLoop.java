@@ -33,6 +33,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
+import java.util.function.LongUnaryOperator;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
@@ -65,6 +67,7 @@ public final class ShardLoop implements Ports {
     private final ShardLoopListener listener;
     private final MemoryShare replicationMemory;
     private final NodeTime time;
+    private final Timing timing;
     private final LookupThreads lookupThreads;
 
     /// One instance, so that repeated requests leave one listener.
@@ -116,6 +119,15 @@ public final class ShardLoop implements Ports {
     private @Nullable Throwable inlineFailure;
     private volatile @Nullable Throwable failure;
 
+    /// The influence of real time on the choice of the thread that runs an input.
+    ///
+    /// @param syncClock the nanoseconds by which the disk is judged to be fast or slow
+    /// @param sleepNanos turns the time until the next timer into that for which the loop's thread
+    ///   sleeps
+    record Timing(LongSupplier syncClock, LongUnaryOperator sleepNanos) {
+        static final Timing SYSTEM = new Timing(System::nanoTime, LongUnaryOperator.identity());
+    }
+
     /// Creates a loop that is not started yet.
     ///
     /// @param replicationMemory the budget from which the memory of the shard is taken
@@ -128,6 +140,27 @@ public final class ShardLoop implements Ports {
             ShardLoopListener listener,
             NodeTime time,
             Function<Ports, Shard> makeShard) {
+        this(
+                bucketNumber,
+                bucket,
+                transport,
+                replicationMemory,
+                listener,
+                time,
+                Timing.SYSTEM,
+                makeShard);
+    }
+
+    ShardLoop(
+            int bucketNumber,
+            LogBucket bucket,
+            Transport transport,
+            MemoryShare replicationMemory,
+            ShardLoopListener listener,
+            NodeTime time,
+            Timing timing,
+            Function<Ports, Shard> makeShard) {
+        this.timing = timing;
         this.time = time;
         this.lookupThreads = new LookupThreads(bucketNumber);
         this.bucketNumber = bucketNumber;
@@ -227,6 +260,11 @@ public final class ShardLoop implements Ports {
         } else {
             mailbox.release(false);
         }
+    }
+
+    /// {@return whether no thread holds the shard, and the loop's thread is parked}
+    boolean isAsleep() {
+        return mailbox.isFree() && thread.getState() == Thread.State.TIMED_WAITING;
     }
 
     /// Inputs without a size, such as a stop, need the owner awake.
@@ -560,8 +598,8 @@ public final class ShardLoop implements Ports {
     }
 
     private void sync(int appends) {
-        long startedAt = System.nanoTime();
-        activity.beginDiskWork(startedAt);
+        long startedAt = timing.syncClock().getAsLong();
+        activity.beginDiskWork(System.nanoTime());
         try {
             bucket.sync();
         } catch (StorageException e) {
@@ -569,13 +607,14 @@ public final class ShardLoop implements Ports {
             onStorageFailed(e);
             return;
         }
+        long syncNanos = timing.syncClock().getAsLong() - startedAt;
         long now = System.nanoTime();
         activity.endSync(now);
         diskUsedAt = now;
         turnTimes.syncedAt = now;
-        inlinePolicy.onSynced(now - startedAt);
-        groupCommit.onSynced(appends, now - startedAt, now);
-        listener.onSynced(this, now - startedAt);
+        inlinePolicy.onSynced(syncNanos);
+        groupCommit.onSynced(appends, syncNanos, now);
+        listener.onSynced(this, syncNanos);
         shard.onSynced(now);
         shard.endTurn(now);
         transport.flush();
@@ -607,7 +646,7 @@ public final class ShardLoop implements Ports {
         long now = System.nanoTime();
         wakeAt = nextWakeAt();
         if (wakeAt - now > 0) {
-            long awakeAt = mailbox.await(wakeAt - now);
+            long awakeAt = mailbox.await(timing.sleepNanos().applyAsLong(wakeAt - now));
             // A thread that ran the shard inline wakes this one if it must wake earlier.
             long late = awakeAt - wakeAt;
             if (late > PAUSE_NANOS_MIN) {

@@ -179,27 +179,19 @@ class RemoteNodeTest {
             append(targets, CONFLICT);
         }
 
-        /// The library's clock cannot be stopped. So the test checks that the next request is not
-        /// admitted too early, which no pause of this thread can make untrue.
+        /// The state `OPEN` may be over before the test sees it. But only an open circuit becomes
+        /// half open, and admits one further test request.
         @Test
         void aTestRequestWithoutAnswerOpensTheCircuitAgain() {
             appends(targets, TIMED_OUT, TIMED_OUT, TIMED_OUT, TIMED_OUT);
             awaitHalfOpen();
-            long beforeOpening = System.nanoTime();
 
             append(targets, TIMED_OUT);
 
-            ForwardedAppend probe =
-                    Awaitility.await("the next test request")
-                            .pollInSameThread()
-                            .pollDelay(Duration.ZERO)
-                            .pollInterval(Duration.ofMillis(2))
-                            .until(
-                                    () -> targets.prepareForward(P, B, PATIENT),
-                                    forward -> begin(forward) == null);
-            assertThat(Duration.ofNanos(System.nanoTime() - beforeOpening))
-                    .isGreaterThanOrEqualTo(DELAY);
             awaitHalfOpen();
+            ForwardedAppend probe = targets.prepareForward(P, B, PATIENT);
+            assertThat(begin(probe)).isNull();
+            assertThat(begin(targets.prepareForward(P, B, PATIENT))).isNotNull();
             probe.onResult(CONFLICT);
             append(targets, CONFLICT);
         }

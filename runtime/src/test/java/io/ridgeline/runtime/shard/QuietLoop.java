@@ -67,6 +67,11 @@ public final class QuietLoop {
     }
 
     static ShardLoop of(SortedMap<PartitionId, List<NodeId>> replicas, LogBucket log) {
+        return of(replicas, log, ShardLoop.Timing.SYSTEM);
+    }
+
+    static ShardLoop of(
+            SortedMap<PartitionId, List<NodeId>> replicas, LogBucket log, ShardLoop.Timing timing) {
         NodeTime time = NodeTime.of(new NodeId("a"), WallClock.SYSTEM, new NodeThreads());
         return new ShardLoop(
                 0,
@@ -75,6 +80,7 @@ public final class QuietLoop {
                 new MemoryShare(1 << 20),
                 new Deafness(),
                 time,
+                timing,
                 ports ->
                         new Shard(
                                 settings(replicas),

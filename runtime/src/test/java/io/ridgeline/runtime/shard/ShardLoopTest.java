@@ -9,7 +9,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -23,15 +25,34 @@ class ShardLoopTest {
     private static final int LARGE = 20_000;
 
     private final RecordingLog log = new RecordingLog();
-    private final ShardLoop loop = QuietLoop.of(new TreeMap<>(), log);
+    private final AtomicBoolean areTimersOn = new AtomicBoolean();
+
+    /// No pause of the machine makes its disk look slow, and no timer wakes its owner before the
+    /// stop.
+    private ShardLoop loop =
+            QuietLoop.of(
+                    new TreeMap<>(),
+                    log,
+                    new ShardLoop.Timing(
+                            log.syncNanos::get,
+                            nanos -> areTimersOn.get() ? nanos : TimeUnit.DAYS.toNanos(1)));
 
     @BeforeEach
     void start() {
+        loop.start();
+        awaitSleep();
+    }
+
+    private void continueInRealTime() throws InterruptedException {
+        stop();
+        log.maintained = 0;
+        loop = QuietLoop.of(new TreeMap<>(), log);
         loop.start();
     }
 
     @AfterEach
     void stop() throws InterruptedException {
+        areTimersOn.set(true);
         QuietLoop.stop(loop);
     }
 
@@ -49,11 +70,7 @@ class ShardLoopTest {
     }
 
     private void awaitSleep() {
-        await().pollDelay(Duration.ofMillis(1))
-                .until(() ->
-                        Thread.getAllStackTraces().keySet().stream()
-                                .filter(each -> each.getName().equals("ridgeline-bucket-0"))
-                                .allMatch(each -> each.getState() == Thread.State.TIMED_WAITING));
+        await().pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(1)).until(loop::isAsleep);
     }
 
     private void fourSingleAppends() {
@@ -62,10 +79,8 @@ class ShardLoopTest {
         }
     }
 
-    /// Repeats the write until it runs inline. If the test is paused during a sync, the disk looks
-    /// slow, and the next write runs on the owner's thread.
     private void assertRunsInline(int appends, int bytes) {
-        await().pollInSameThread().pollDelay(Duration.ZERO).until(() -> write(appends, bytes));
+        assertThat(write(appends, bytes)).as("runs on the calling thread").isTrue();
     }
 
     @Test
@@ -103,8 +118,8 @@ class ShardLoopTest {
         assertRunsInline(1, SMALL);
     }
 
-    /// The owner may wake up for maintenance between the two appends. If it finished the first one
-    /// by itself, the second would be alone and run inline, so the first waits for the second.
+    /// If the owner finished the first append by itself, the second would be alone and run inline.
+    /// So the first waits for the second.
     @Test
     void appendsThatAnEventLoopReceivesTogetherShareASyncOfTheOwner() {
         fourSingleAppends();
@@ -124,7 +139,8 @@ class ShardLoopTest {
     /// Whether they are gathered depends on the timing, but none may be lost or overtaken.
     @Test
     void appendsOnASlowDiskKeepTheirOrderAndEndWithTheLoop() throws InterruptedException {
-        log.syncMillis = 2;
+        continueInRealTime();
+        log.duringSync = () -> LockSupport.parkNanos(2_000_000);
         List<Integer> applied = new CopyOnWriteArrayList<>();
         for (int i = 0; i < 300; i++) {
             int number = i;
@@ -141,7 +157,7 @@ class ShardLoopTest {
     @Test
     void aSlowDiskTurnsInlineExecutionOff() {
         fourSingleAppends();
-        log.syncMillis = 20;
+        log.duringSync = () -> log.syncNanos.addAndGet(20_000_000);
         write(1, SMALL);
 
         assertThat(write(1, SMALL)).isFalse();
@@ -175,7 +191,8 @@ class ShardLoopTest {
     }
 
     @Test
-    void maintenanceContinuesUntilNothingIsLeft() {
+    void maintenanceContinuesUntilNothingIsLeft() throws InterruptedException {
+        continueInRealTime();
         write(1, SMALL);
 
         await().until(() -> log.maintained == 3);
@@ -184,6 +201,7 @@ class ShardLoopTest {
     /// A shard has no lock, so the loop must guarantee this.
     @Test
     void onlyOneThreadRunsATurnAtATime() throws InterruptedException {
+        continueInRealTime();
         fourSingleAppends();
         int threads = 4;
         int each = 500;
@@ -222,7 +240,7 @@ class ShardLoopTest {
     /// one thread uses it.
     private static final class RecordingLog extends QuietLoop.NoLog {
         final List<Thread> syncs = new CopyOnWriteArrayList<>();
-        volatile int syncMillis;
+        final AtomicLong syncNanos = new AtomicLong();
         volatile Runnable duringSync = () -> {};
         volatile int written;
         volatile int done;
@@ -253,14 +271,6 @@ class ShardLoopTest {
         public void sync() {
             enter();
             duringSync.run();
-            try {
-                // Even a sleep of no time yields the processor, and would look like a slow disk.
-                if (syncMillis > 0) {
-                    Thread.sleep(syncMillis);
-                }
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
             done = written;
             busy = false;
             syncs.add(Thread.currentThread());
