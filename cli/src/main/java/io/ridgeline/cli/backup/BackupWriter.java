@@ -53,7 +53,7 @@ public final class BackupWriter {
     private final boolean isFull;
     private final FileCodec.Format format;
     private final LongConsumer progress;
-    private final CopiedPurges purges = new CopiedPurges();
+    private final MissingTrims missingTrims = new MissingTrims();
 
     /// The ends of the partitions in the latest cut.
     private SortedMap<Integer, BackupPoint> points;
@@ -170,7 +170,7 @@ public final class BackupWriter {
                 silent,
                 notifyNodes(backup),
                 usersProblem,
-                !purges.lackingTrims().isEmpty());
+                !missingTrims.byStream().isEmpty());
     }
 
     /// Copies the events up to the cut, and moves the cut until it includes the trims of all purged
@@ -183,7 +183,7 @@ public final class BackupWriter {
             Map<Integer, Long> lateEnds = forEachPoint(this::lateEnd);
             Map<Integer, PartitionIncrement> earlier = copied;
             copied = forEachPoint(point -> copy(point, earlier.get(point.getPartition())));
-            Map<StreamKey, Long> lacking = purges.lackingTrims();
+            Map<StreamKey, Long> lacking = missingTrims.byStream();
             // If a later cut has brought none of the trims, the cluster does not have them.
             if (lacking.isEmpty() || lacking.equals(lackingBefore) || cuts == CUTS_MAX) {
                 return withLateParts(copied, lateEnds);
@@ -221,7 +221,8 @@ public final class BackupWriter {
     private PartitionIncrement copy(BackupPoint point, @Nullable PartitionIncrement earlier) {
         List<EventFile> files = keptFiles(point);
         int kept = files.size();
-        boolean hasLeftovers = earlier != null;
+        // Files of an earlier cut or attempt may have events that were erased since.
+        boolean hasOlderFiles = earlier != null;
         if (earlier != null) {
             if (earlier.getPoint().getHistory() != point.getHistory()) {
                 throw new BackupException(
@@ -244,10 +245,10 @@ public final class BackupWriter {
                                     + first
                                     + ".events");
             Optional<EventFile> leftover = leftover(point, path, first);
-            hasLeftovers |= leftover.isPresent();
+            hasOlderFiles |= leftover.isPresent();
             files.add(leftover.orElseGet(() -> download(point, path, first)));
         }
-        if (hasLeftovers) {
+        if (hasOlderFiles) {
             applyErasures(folder, point.getPartition(), files.subList(kept, files.size()), format);
         }
         return PartitionIncrement.newBuilder()
@@ -383,7 +384,7 @@ public final class BackupWriter {
             if (file.getFirstSequence() != first || !clusterHas(point, file)) {
                 return Optional.empty();
             }
-            purges.note(content.message().getTransactionsList());
+            missingTrims.note(content.message().getTransactionsList());
             return Optional.of(file);
         } catch (BackupException missingOrDamaged) {
             return Optional.empty();
@@ -410,7 +411,7 @@ public final class BackupWriter {
         }
         progress.accept(next - first);
         TransactionPage page = content.build();
-        purges.note(page.getTransactionsList());
+        missingTrims.note(page.getTransactionsList());
         return describe(folder.write(path, page, format), page);
     }
 

@@ -245,7 +245,7 @@ public final class RestoreGaps {
             return false;
         }
         if (trimsOfBackup == null) {
-            trimsOfBackup = plan.trimsOfBackup();
+            trimsOfBackup = plan.isWholeBackup() ? trims : plan.trimsOfBackup();
         }
         return trimsOfBackup.isLacking(transaction, event);
     }

@@ -96,6 +96,11 @@ public final class RestorePlan {
         return chain.copies().read(backup.point(partition), file);
     }
 
+    /// {@return whether it has all events and trims of its backup}
+    boolean isWholeBackup() {
+        return lastSequences.equals(backup.lastSequences());
+    }
+
     /// {@return all trims in the backup, also those after the end of the plan} Reads all its files.
     SavedTrims trimsOfBackup() {
         SavedTrims trims = new SavedTrims();

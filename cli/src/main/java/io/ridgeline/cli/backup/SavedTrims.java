@@ -11,8 +11,6 @@ import java.util.concurrent.ConcurrentHashMap;
 /// The trims among some saved transactions. A purged event has no content, so a restore is whole
 /// only if it also has the trim that deletes the event. Thread-safe.
 final class SavedTrims {
-    private static final String PARKED_ERRORS = "$groups/errors";
-
     private final Map<StreamKey, Long> firstVersions = new ConcurrentHashMap<>();
 
     /// Notes a transaction, if it is a trim.
@@ -34,6 +32,6 @@ final class SavedTrims {
     boolean isNeeded(StreamKey stream, long version) {
         return version >= firstVersions.getOrDefault(stream, 0L)
                 && !stream.stream().startsWith(ReservedNames.SNAPSHOT_PREFIX)
-                && !stream.stream().equals(PARKED_ERRORS);
+                && !stream.stream().equals(ReservedNames.PARKED_ERRORS);
     }
 }

@@ -167,8 +167,8 @@ public final class EraseCommand extends Subcommand {
         return partitionKey == null ? events : events.underKey(partitionKey);
     }
 
-    /// Tells a name that has never had events, and is probably misspelt, from one that is erased
-    /// already. Erased events lose their tags, so this cannot be done for every selection.
+    /// Refuses a stream or key that has never had events, since it is probably misspelt. Other
+    /// selections are not checked; erased events lose their tags, so a used tag can look unknown.
     private void requireExisting(RidgelineClient client) {
         try {
             if (stream != null && !hasHadEvents(client, stream)) {

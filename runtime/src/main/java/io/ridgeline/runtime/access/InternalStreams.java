@@ -1,5 +1,6 @@
 package io.ridgeline.runtime.access;
 
+import io.ridgeline.api.forms.ReservedNames;
 import io.ridgeline.engine.request.SnapshotStreams;
 import io.ridgeline.engine.request.SystemNames;
 import java.util.Set;
@@ -14,7 +15,7 @@ public final class InternalStreams {
     public static final String GROUPS = "$groups";
 
     /// The stream with the errors of parked streams, under the key of the groups.
-    public static final String PARKED_ERRORS = "$groups/errors";
+    public static final String PARKED_ERRORS = ReservedNames.PARKED_ERRORS;
 
     /// The stream of the rules of retention, and its partition key.
     public static final String RETENTION = "$retention";

@@ -12,7 +12,7 @@ import io.ridgeline.runtime.context.NodeContext;
 import io.ridgeline.runtime.memory.MemoryShare;
 import io.ridgeline.runtime.read.fetch.Fetcher;
 import io.ridgeline.runtime.read.listing.StreamListing;
-import io.ridgeline.runtime.read.log.Removals;
+import io.ridgeline.runtime.read.log.RemovalCounter;
 import io.ridgeline.runtime.read.merge.MergeBuffers;
 import io.ridgeline.runtime.read.merge.MergeContext;
 import io.ridgeline.runtime.read.merge.MergeStops;
@@ -42,7 +42,7 @@ public final class ReadService {
     private final ReadScope anywhere;
     private final Fetcher fetcher;
     private final ReadIndexes readIndexes;
-    private final Removals removals = new Removals();
+    private final RemovalCounter removals = new RemovalCounter();
     private final UnreadResponses unreadResponses;
 
     private final ShortReadsCall.Threads shortReadThreads;
@@ -222,8 +222,9 @@ public final class ReadService {
         return readIndexes;
     }
 
-    /// {@return the counter for everything that holds events}
-    public Removals removals() {
+    /// {@return the counter of removals, which tells readers that their buffered events may be
+    /// gone}
+    public RemovalCounter removals() {
         return removals;
     }
 

@@ -12,7 +12,7 @@ import io.ridgeline.runtime.access.TestConfig;
 import io.ridgeline.runtime.context.NodeContext;
 import io.ridgeline.runtime.memory.MemoryShare;
 import io.ridgeline.runtime.read.log.FakeReplica;
-import io.ridgeline.runtime.read.log.Removals;
+import io.ridgeline.runtime.read.log.RemovalCounter;
 import io.ridgeline.runtime.read.merge.MergeBuffers;
 import io.ridgeline.runtime.read.merge.MergeContext;
 import io.ridgeline.runtime.read.merge.MergeStops;
@@ -76,7 +76,7 @@ class AncestorErasuresTest {
                         NodeTime.of(new NodeId("a"), WallClock.SYSTEM, new NodeThreads()),
                         new MergeBuffers(new MemoryShare(1 << 20)),
                         new MergeStops(),
-                        new Removals(),
+                        new RemovalCounter(),
                         1);
         return new ScanContext(
                 merges, indexes, CallAccess.UNLIMITED, System.nanoTime(), () -> {}, null);

@@ -83,7 +83,7 @@ public final class EventWriter {
         RecordedEventWriter.writeMetadata(out, RecordedEvent.CUSTOM_METADATA_FIELD_NUMBER, event);
         if (event.type().equals(ReservedNames.SKIPPED_TYPE)
                 && MetadataStreams.isMetadata(event.stream())) {
-            // Clients parse the last event of such a stream, whatever its type.
+            // KurrentDB's clients parse even the placeholder of erased metadata as JSON.
             out.text(RecordedEvent.DATA_FIELD_NUMBER, "{}");
         } else {
             RecordedEventWriter.writeData(out, RecordedEvent.DATA_FIELD_NUMBER, event);

@@ -8,7 +8,7 @@ import io.ridgeline.runtime.access.NoticeStreams;
 import io.ridgeline.runtime.context.NodeContext;
 import io.ridgeline.runtime.read.ReadService;
 import io.ridgeline.runtime.read.log.ConfirmedLog;
-import io.ridgeline.runtime.read.log.Removals;
+import io.ridgeline.runtime.read.log.RemovalCounter;
 import io.ridgeline.runtime.read.position.LocalPartitions;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.thread.TimerThread;
@@ -35,7 +35,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /// Looks at each new event once, and wakes only the groups that it belongs to. So groups without
-/// events cost an append nothing. It also counts the [Removals] among them. Thread-safe.
+/// events cost an append nothing. It also counts the [removals][RemovalCounter] among them.
+/// Thread-safe.
 public final class NewEventWatcher {
     /// The pause after a scan that has woken somebody, and after one that has not.
     private static final Duration BUSY_PAUSE = Duration.ofMillis(1);
@@ -56,7 +57,7 @@ public final class NewEventWatcher {
     private final Set<PartitionId> changed = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean isScheduled = new AtomicBoolean();
     private final AtomicBoolean isIndexOutdated = new AtomicBoolean();
-    private final Removals removals;
+    private final RemovalCounter removals;
     private volatile long clientEventAtNanos = System.nanoTime() - TimeUnit.DAYS.toNanos(1);
 
     // Used only by the timer's thread.
@@ -125,7 +126,7 @@ public final class NewEventWatcher {
     }
 
     /// {@return the counter that it keeps up to date}
-    public Removals removals() {
+    public RemovalCounter removals() {
         return removals;
     }
 

@@ -1,6 +1,6 @@
 package io.ridgeline.runtime.read.merge;
 
-import io.ridgeline.runtime.read.log.Removals;
+import io.ridgeline.runtime.read.log.RemovalCounter;
 import io.ridgeline.runtime.read.position.LocalPartitions;
 import io.ridgeline.runtime.time.NodeTime;
 
@@ -12,5 +12,5 @@ public record MergeContext(
         NodeTime time,
         MergeBuffers buffers,
         MergeStops stops,
-        Removals removals,
+        RemovalCounter removals,
         int pageBytesMax) {}

@@ -6,7 +6,7 @@ import io.ridgeline.engine.order.MergeRange;
 import io.ridgeline.engine.order.MergeSource;
 import io.ridgeline.engine.order.MergeSources;
 import io.ridgeline.runtime.read.log.ConfirmedLog;
-import io.ridgeline.runtime.read.log.Removals;
+import io.ridgeline.runtime.read.log.RemovalCounter;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.shard.PartitionTable;
 import io.ridgeline.runtime.time.ClosedTimeWaiters;
@@ -190,7 +190,7 @@ public final class PartitionMerge implements AutoCloseable {
     /// Only a reader that comes back for its pages has removals counted. A limited read may never
     /// do so, and a reader that keeps up waits often, but only for the events of the last moment.
     private void refreshAfterRemovals() {
-        Removals removals = context.removals();
+        RemovalCounter removals = context.removals();
         boolean mayHaveMissedAny = false;
         if (hasYielded && merge.heldBytes() > 0) {
             mayHaveMissedAny = !wereRemovalsCounted || !removals.areWanted();

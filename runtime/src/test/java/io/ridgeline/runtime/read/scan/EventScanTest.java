@@ -16,7 +16,7 @@ import io.ridgeline.runtime.memory.MemoryShare;
 import io.ridgeline.runtime.read.cursor.EventFilter;
 import io.ridgeline.runtime.read.log.FakeReplica;
 import io.ridgeline.runtime.read.log.FakeReplica.Fault;
-import io.ridgeline.runtime.read.log.Removals;
+import io.ridgeline.runtime.read.log.RemovalCounter;
 import io.ridgeline.runtime.read.merge.MergeBuffers;
 import io.ridgeline.runtime.read.merge.MergeContext;
 import io.ridgeline.runtime.read.merge.MergeStops;
@@ -185,7 +185,7 @@ class EventScanTest {
                         new Source.Merged(List.of(), OrderStart.getDefaultInstance(), false),
                         new Start.At(0),
                         () -> EventFilter.of(Filter.getDefaultInstance()));
-        Removals removals = new Removals();
+        RemovalCounter removals = new RemovalCounter();
         if (isCounted) {
             removals.want();
         }
@@ -216,13 +216,13 @@ class EventScanTest {
 
     private static EventScan begin(
             FakeReplica replica, MergeStops stops, ScanRequest request, ScanSink sink) {
-        return begin(replica, stops, new Removals(), request, sink);
+        return begin(replica, stops, new RemovalCounter(), request, sink);
     }
 
     private static EventScan begin(
             FakeReplica replica,
             MergeStops stops,
-            Removals removals,
+            RemovalCounter removals,
             ScanRequest request,
             ScanSink sink) {
         PartitionTable table =

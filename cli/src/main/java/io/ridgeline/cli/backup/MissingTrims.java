@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Finds the events that a running backup has copied without their content, because a trim after
-/// its cut has let the node purge them. Thread-safe.
-final class CopiedPurges {
+/// Finds the trims that a running backup lacks: those after its cut that have let a node purge
+/// events before they were copied. Thread-safe.
+final class MissingTrims {
     private final SavedTrims trims = new SavedTrims();
     private final Map<StreamKey, Long> lastPurgedVersions = new ConcurrentHashMap<>();
 
@@ -31,7 +31,7 @@ final class CopiedPurges {
 
     /// {@return the last purged version of each stream whose trim was not copied} Call it while
     /// nothing is being copied.
-    Map<StreamKey, Long> lackingTrims() {
+    Map<StreamKey, Long> byStream() {
         lastPurgedVersions
                 .entrySet()
                 .removeIf(each -> !trims.isNeeded(each.getKey(), each.getValue()));

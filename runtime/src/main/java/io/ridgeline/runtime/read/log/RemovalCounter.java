@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.AtomicLongArray;
 /// The node's one counter of trims, tombstones, skips and erasures. Everything that holds events
 /// after reading them notes the count before the read, and checks them again once it has risen. A
 /// removal is counted some milliseconds after this node has published it. Thread-safe.
-public final class Removals {
+public final class RemovalCounter {
     /// Streams share these slots by their hash, so a trim rarely concerns the events of others.
     private static final int SLOTS = 4_096;
 
