@@ -71,7 +71,7 @@ public final class NodeFiles {
         }
     }
 
-    /// @param end exclusive
+    /// Overwrites a range with zeros. Its end is exclusive.
     public void zero(Path file, int from, int end) {
         try (RandomAccessFile open = new RandomAccessFile(storage.resolve(file).toFile(), "rw")) {
             open.seek(from);
