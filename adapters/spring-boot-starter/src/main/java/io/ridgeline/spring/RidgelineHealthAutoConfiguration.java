@@ -16,6 +16,7 @@ import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEn
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Fallback;
 
 /// Adds the health indicator `ridgeline`, which is up while a node answers and is ready, and all
 /// members of consumer groups are connected. The indicator `ridgelineGroups` has the status
@@ -25,7 +26,9 @@ import org.springframework.context.annotation.Bean;
 @ConditionalOnClass(HealthIndicator.class)
 @ConditionalOnBean(RidgelineClient.class)
 public final class RidgelineHealthAutoConfiguration {
+    /// A fallback, so that the injection of a single indicator by type gets the other one.
     @Bean
+    @Fallback
     @ConditionalOnEnabledHealthIndicator("ridgeline-groups")
     @ConditionalOnProperty(name = "management.health.ridgeline.enabled", matchIfMissing = true)
     @ConditionalOnMissingBean(name = "ridgelineGroupsHealthIndicator")

@@ -261,9 +261,7 @@ class AutoConfigurationIT {
 
     private static String detail(ApplicationContext context, String key) {
         return String.valueOf(
-                requireNonNull(
-                                context.getBean("ridgelineHealthIndicator", HealthIndicator.class)
-                                        .health())
+                requireNonNull(context.getBean(HealthIndicator.class).health())
                         .getDetails()
                         .get(key));
     }
@@ -273,9 +271,7 @@ class AutoConfigurationIT {
     }
 
     private static Status status(ApplicationContext context) {
-        return requireNonNull(
-                        context.getBean("ridgelineHealthIndicator", HealthIndicator.class).health())
-                .getStatus();
+        return requireNonNull(context.getBean(HealthIndicator.class).health()).getStatus();
     }
 
     private static String run(Path folder, String program, String arguments) throws IOException {
