@@ -341,7 +341,7 @@ public final class Aggregates<S> {
                             ? null
                             : new AggregateSnapshots<>(
                                     client,
-                                    new SnapshotFormat<>(format, snapshotCodec, evolve),
+                                    new SnapshotFormat<>(format, snapshotCodec, initial, evolve),
                                     snapshotEvents);
             return new AggregateStates<>(client, initial, evolve, options, cacheSize, snapshots);
         }

@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
 ///
 /// @param name the application's name for the format
 record SnapshotFormat<S>(
-        String name, SnapshotCodec<S> codec, BiFunction<S, RecordedEvent, S> evolve) {
+        String name, SnapshotCodec<S> codec, S initial, BiFunction<S, RecordedEvent, S> evolve) {
     private static final String FORMAT = "format";
     private static final String VERSION = "version";
     private static final String FIRST_VERSION = "firstVersion";
@@ -30,6 +30,7 @@ record SnapshotFormat<S>(
     private static final String LAST_ORDINAL = "lastOrdinal";
     private static final String SHAPE = "shape";
     private static final String STATE = "state";
+    private static final String INITIAL_STATE = "initialState";
 
     /// Followed by the type of some events of the state.
     private static final String TYPE_PREFIX = "type:";
@@ -58,6 +59,7 @@ record SnapshotFormat<S>(
         fields.addProperty(LAST_ID, last.id().toString());
         fields.addProperty(LAST_ORDINAL, Long.toString(last.ordinal()));
         fields.addProperty(STATE, copied.digest());
+        fields.addProperty(INITIAL_STATE, StateDescription.of(initial).digest());
         if (codec instanceof ShapedCodec<S> shaped) {
             fields.addProperty(SHAPE, shaped.shape());
         }
@@ -82,7 +84,7 @@ record SnapshotFormat<S>(
         if (snapshot.isSkipped()
                 || !name.equals(fields.get(FORMAT))
                 // Release 0.4.0 does not name the last event.
-                || lastId == null
+                || lastId == null || !StateDescription.of(initial).digest().equals(fields.get(INITIAL_STATE))
                 || (codec instanceof ShapedCodec<S> shaped
                         && !shaped.shape().equals(fields.get(SHAPE)))
                 || !types.stream()

@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 /// values, and the order of each collection that defines one. `equals` overlooks much of that. The
 /// text is the same in every JVM, and does not depend on any encoding.
 final class StateDescription {
+    /// Keeps the recursion within the stack.
+    private static final int DEPTH_MAX = 200;
+
     /// One value.
     ///
     /// @param path its place, without the keys of maps
@@ -92,6 +95,8 @@ final class StateDescription {
             lines.add(new Line(path, value.getClass().getName() + " " + value));
         } else if (open.containsKey(value)) {
             lines.add(new Line(path, "parent " + open.get(value)));
+        } else if (open.size() == DEPTH_MAX) {
+            throw new IllegalStateException("the state has more than " + DEPTH_MAX + " levels of objects; keep long chains in a java.util.List");
         } else {
             open.put(value, open.size());
             addObject(path, value);

@@ -43,12 +43,17 @@ record ContractCheck(RecordCodec<?> codec, List<ContractEntry> recorded) {
                             steps == null ? data : steps.upcast(entry.type(), entry.schema(), data),
                             type);
             boolean isSameSchema = entry.schema() == schema;
+            if (steps != null && entry.schema() < schema) {
+                for (JsonElement other : entry.samplesOfConstants()) {
+                    codec.json().read(steps.upcast(entry.type(), entry.schema(), bytesOf(other)), type.record());
+                }
+            }
             return reading.misfit()
                     .or(() -> reading.possibleRename(addedRightAfter(entry)))
                     .or(() ->
                             isSameSchema ? changedValue(entry, reading.value()) : Optional.empty())
                     .or(() -> isSameSchema ? changedConstant(entry, type) : Optional.empty())
-                    .or(() -> newTag(entry, type, reading.value()));
+                    .or(() -> newTag(entry, type, reading.value())).or(() -> renamedTagValue(entry, type));
         } catch (RuntimeException e) {
             return Optional.of(
                     "its sample cannot be read: %s. Undo the change, or raise the schema and add an upcaster"
@@ -119,8 +124,7 @@ record ContractCheck(RecordCodec<?> codec, List<ContractEntry> recorded) {
                 return false;
             }
             boolean isGone =
-                    Arrays.stream(type.getEnumConstants())
-                            .noneMatch(it -> ((Enum<?>) it).name().equals(name));
+                    !namesOf(type).contains(name);
             return read.name().equals(name)
                     || (isGone
                             && (!oldNames.contains(read.name())
@@ -128,6 +132,29 @@ record ContractCheck(RecordCodec<?> codec, List<ContractEntry> recorded) {
         } catch (RuntimeException e) {
             return false;
         }
+    }
+
+    /// The value of a tag is the name of its constant, whatever the JSON says.
+    private static Optional<String> renamedTagValue(ContractEntry entry, RecordType type) {
+        Map<String, Class<?>> enums = new Shape(type.record()).enums();
+        for (RecordType.TagSource source : type.tagged()) {
+            for (Map.Entry<String, Class<?>> each : enums.entrySet()) {
+                if (each.getKey().split("[.\\[]", 2)[0].equals(source.component())) {
+                    Set<String> gone = new TreeSet<>(entry.constants().getOrDefault(each.getKey(), new TreeMap<>()).keySet());
+                    gone.removeAll(namesOf(each.getValue()));
+                    if (!gone.isEmpty()) {
+                        return Optional.of(
+                                "stored events have the tag %s with the values %s, which are no constants any more, so queries would overlook them. Keep these constants"
+                                        .formatted(source.key(), gone));
+                    }
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static List<String> namesOf(Class<?> enumType) {
+        return Arrays.stream(enumType.getEnumConstants()).map(it -> ((Enum<?>) it).name()).toList();
     }
 
     private static Optional<String> newTag(ContractEntry entry, RecordType type, Object event) {

@@ -1,5 +1,7 @@
 package io.ridgeline.client.typed;
 
+import java.util.Collection;
+import java.util.Arrays;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
@@ -89,6 +91,7 @@ record ContractEntry(
                     collect(path + "[" + textOf(key) + "]", each, depth + 1, values));
         } else if (RoundTrip.isSequence(value)) {
             List<?> elements = RoundTrip.elementsOf(value);
+            values.put(path + ".size()", Integer.toString(elements.size()));
             // The order of a set may differ between runs.
             for (int i = 0;
                     i < elements.size() && (elements.size() == 1 || !(value instanceof Set));
@@ -102,6 +105,10 @@ record ContractEntry(
         } else if (ValueFields.isOfJdk(value.getClass()) || RoundTrip.isJsonTree(value)) {
             values.put(path, textOf(value));
         } else {
+            if (isSubtype(value.getClass())) {
+                // Tells the samples of subtypes apart. A renamed class only makes this key vanish.
+                values.put(path + " is " + value.getClass().getSimpleName(), "true");
+            }
             for (Field field : ValueFields.of(value.getClass())) {
                 if (!Modifier.isTransient(field.getModifiers())) {
                     collect(
@@ -112,6 +119,10 @@ record ContractEntry(
                 }
             }
         }
+    }
+
+    private static boolean isSubtype(Class<?> type) {
+        return Arrays.stream(type.getInterfaces()).anyMatch(Class::isSealed) || type.getSuperclass().isSealed();
     }
 
     @SuppressWarnings("JavaUtilDate") // Applications have them.
@@ -131,7 +142,7 @@ record ContractEntry(
                 && schema == other.schema
                 && components.equals(other.components)
                 && tagKeys().equals(other.tagKeys())
-                && constants.equals(other.constants)
+                && constants.equals(other.constants) && values.keySet().equals(other.values.keySet())
                 && skeletonOf(sample).equals(skeletonOf(other.sample));
     }
 
@@ -150,6 +161,28 @@ record ContractEntry(
             return elements;
         }
         return json instanceof JsonPrimitive plain ? new JsonPrimitive(plain.isString()) : json;
+    }
+
+    /// {@return copies of the sample in which each constant of each enum occurs}
+    List<JsonElement> samplesOfConstants() {
+        return constants.values().stream()
+                .flatMap(forms -> forms.values().stream().map(form -> replacing(sample, forms.values(), form)))
+                .toList();
+    }
+
+    private static JsonElement replacing(JsonElement json, Collection<JsonElement> forms, JsonElement form) {
+        if (forms.contains(json)) {
+            return form;
+        } else if (json instanceof JsonObject object) {
+            JsonObject members = new JsonObject();
+            object.asMap().forEach((name, value) -> members.add(name, replacing(value, forms, form)));
+            return members;
+        } else if (json instanceof JsonArray array) {
+            JsonArray elements = new JsonArray();
+            array.forEach(element -> elements.add(replacing(element, forms, form)));
+            return elements;
+        }
+        return json;
     }
 
     JsonObject toJson() {

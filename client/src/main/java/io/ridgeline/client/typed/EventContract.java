@@ -134,19 +134,22 @@ public final class EventContract<E> {
     private List<ContractEntry> entriesOf(RecordCodec<E> codec, RecordType type) {
         List<E> events = samples.stream().filter(type.record()::isInstance).toList();
         try {
-            if (events.isEmpty()) {
-                events =
-                        IntStream.range(0, new Shape(type.record()).subtypesMax())
-                                .mapToObj(variant ->
-                                        types.root().cast(Samples.of(type.record(), variant)))
-                                .toList();
-            }
-            return events.stream().map(event -> ContractEntry.of(codec, event)).toList();
+            return events.isEmpty()
+                    ? IntStream.range(0, new Shape(type.record()).variants()).mapToObj(variant -> generate(codec, type, variant)).toList()
+                    : events.stream().map(event -> ContractEntry.of(codec, event)).toList();
         } catch (IllegalArgumentException | EventMappingException e) {
             throw new AssertionError(
                     "cannot record a sample of %s: %s. Correct the record, or give a sample with EventContract.withSample"
                             .formatted(type.record().getSimpleName(), e.getMessage()),
                     e);
+        }
+    }
+
+    private ContractEntry generate(RecordCodec<E> codec, RecordType type, int variant) {
+        try {
+            return ContractEntry.of(codec, types.root().cast(Samples.of(type.record(), variant, false)));
+        } catch (IllegalArgumentException | EventMappingException e) {
+            return ContractEntry.of(codec, types.root().cast(Samples.of(type.record(), variant, true)));
         }
     }
 

@@ -50,7 +50,7 @@ public final class Jackson2Mapping implements JsonMapping {
                         .disable(DeserializationFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
                         .disable(SerializationFeature.WRITE_DATES_WITH_CONTEXT_TIME_ZONE)
                         .enable(SerializationFeature.WRITE_DATES_WITH_ZONE_ID)
-                        .addHandler(new Jackson2Checks.OtherNaming())
+                        .addHandler(new Jackson2Checks.UnknownProperties())
                         .registerModule(
                                 new SimpleModule(Jackson2Mapping.class.getName())
                                         .setDeserializerModifier(new Jackson2Checks(this))

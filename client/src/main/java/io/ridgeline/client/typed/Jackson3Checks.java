@@ -1,5 +1,6 @@
 package io.ridgeline.client.typed;
 
+import tools.jackson.databind.deser.bean.BeanDeserializerBase;
 import com.fasterxml.jackson.annotation.JsonAnySetter;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.ridgeline.client.typed.MissingProperties.Gap;
@@ -145,6 +146,8 @@ final class Jackson3Checks extends ValueDeserializerModifier {
                     isAll = false;
                 } else if (property != null && isStored(property)) {
                     missing.add(property.getName());
+                } else if (property != null) {
+                    MissingProperties.reportIgnored(getValueClass(), property.getName());
                 }
             }
             if (!missing.isEmpty()) {
@@ -162,8 +165,9 @@ final class Jackson3Checks extends ValueDeserializerModifier {
         }
     }
 
-    /// Reports a property of a class with setters if the JSON has it under another naming.
-    static final class OtherNaming extends DeserializationProblemHandler {
+    /// Reports the properties with setters of a class whose JSON has an unknown property. Any of
+    /// them may be missing.
+    static final class UnknownProperties extends DeserializationProblemHandler {
         @Override
         public boolean handleUnknownProperty(
                 DeserializationContext context,
@@ -174,13 +178,11 @@ final class Jackson3Checks extends ValueDeserializerModifier {
             Collection<Object> known = reader.getKnownPropertyNames();
             var parent = parser.streamReadContext().pathAsPointer().head();
             if (known != null && parent != null) {
-                List<String> similar =
-                        known.stream()
-                                .map(String::valueOf)
-                                .filter(it -> RecordReading.isSameName(it, name))
-                                .toList();
-                MissingProperties.report(
-                        new Gap(parent.toString(), reader.handledType(), similar, false));
+                boolean hasOnlySetters =
+                        reader instanceof BeanDeserializerBase beans && !beans.getValueInstantiator().canCreateFromObjectWith();
+                List<String> names =
+                        known.stream().map(String::valueOf).filter(it -> hasOnlySetters || RecordReading.isSameName(it, name)).toList();
+                MissingProperties.report(new Gap(parent.toString(), reader.handledType(), names, hasOnlySetters));
             }
             return false;
         }

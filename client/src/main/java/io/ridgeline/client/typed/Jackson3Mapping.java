@@ -51,7 +51,7 @@ public final class Jackson3Mapping implements JsonMapping {
                         .enable(DateTimeFeature.WRITE_DATES_WITH_ZONE_ID)
                         .withConfigOverride(OffsetDateTime.class, Jackson3Mapping::writeAsText)
                         .withConfigOverride(ZonedDateTime.class, Jackson3Mapping::writeAsText)
-                        .addHandler(new Jackson3Checks.OtherNaming())
+                        .addHandler(new Jackson3Checks.UnknownProperties())
                         .addModule(Jackson3Checks.module(this))
                         .addModule(
                                 new SimpleModule(Jackson3Mapping.class.getName())

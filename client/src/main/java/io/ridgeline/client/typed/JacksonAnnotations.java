@@ -1,5 +1,8 @@
 package io.ridgeline.client.typed;
 
+import com.fasterxml.jackson.annotation.JsonIncludeProperties;
+import com.fasterxml.jackson.annotation.JsonIgnoreType;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
@@ -23,16 +26,44 @@ final class JacksonAnnotations {
         return IS_PRESENT && (Loaded.ignores(owner, property) || Loaded.hasAlias(owner, property));
     }
 
+    /// {@return the aliases of the field that a property stands for}
+    static List<String> aliasesOf(Class<?> owner, String property) {
+        return IS_PRESENT ? Loaded.aliasesOf(owner, property) : List.of();
+    }
+
     /// {@return whether the application has said that a field is not to be stored}
     static boolean isIgnored(Field field) {
         return IS_PRESENT && Loaded.isIgnored(field);
     }
 
+    /// {@return whether a field names properties of its value that are not to be stored}
+    static boolean ignoresParts(Field field) {
+        return IS_PRESENT && Loaded.selectsProperties(field);
+    }
+
+    /// {@return whether a field says that a field of its value is not to be stored}
+    static boolean ignoresPart(Field field, Field part) {
+        return IS_PRESENT && Loaded.ignores(field, part.getName());
+    }
+
     /// Loaded only if the annotations are there.
     private static final class Loaded {
-        static boolean ignores(Class<?> owner, String property) {
+        static boolean selectsProperties(Field field) {
+            return field.isAnnotationPresent(JsonIgnoreProperties.class) || field.isAnnotationPresent(JsonIncludeProperties.class);
+        }
+
+        static boolean ignores(AnnotatedElement owner, String property) {
+            JsonIncludeProperties included = owner.getAnnotation(JsonIncludeProperties.class);
             JsonIgnoreProperties ignored = owner.getAnnotation(JsonIgnoreProperties.class);
-            return ignored != null && List.of(ignored.value()).contains(property);
+            return (ignored != null && List.of(ignored.value()).contains(property)) || (included != null && !List.of(included.value()).contains(property));
+        }
+
+        static List<String> aliasesOf(Class<?> owner, String property) {
+            return ValueFields.of(owner).stream()
+                    .filter(field -> RecordReading.isSameName(field.getName(), property))
+                    .flatMap(field -> Arrays.stream(field.getAnnotationsByType(JsonAlias.class)))
+                    .flatMap(alias -> Arrays.stream(alias.value()))
+                    .toList();
         }
 
         static boolean hasAlias(Class<?> owner, String property) {
@@ -47,7 +78,10 @@ final class JacksonAnnotations {
 
         static boolean isIgnored(Field field) {
             Class<?> owner = field.getDeclaringClass();
+            JsonProperty property = field.getAnnotation(JsonProperty.class);
             return field.isAnnotationPresent(JsonIgnore.class)
+                    || field.getType().isAnnotationPresent(JsonIgnoreType.class)
+                    || (property != null && (property.access() == JsonProperty.Access.WRITE_ONLY || property.access() == JsonProperty.Access.READ_ONLY))
                     || ignores(owner, field.getName())
                     || Arrays.stream(owner.getDeclaredMethods())
                             .filter(method -> method.isAnnotationPresent(JsonIgnore.class))

@@ -1,5 +1,9 @@
 package io.ridgeline.client.typed;
 
+import java.util.HashSet;
+import java.util.HashMap;
+import java.util.Set;
+import java.util.Map;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -14,10 +18,11 @@ final class MissingProperties {
     ///
     /// @param pointer the JSON pointer of the object
     /// @param owner the class that it was read as
-    /// @param isAll whether the class has no other properties
+    /// @param isAll whether the names are all properties of the class
     record Gap(String pointer, Class<?> owner, List<String> names, boolean isAll) {}
 
     private final List<Gap> gaps = new ArrayList<>();
+    private final Map<Class<?>, Set<String>> ignored = new HashMap<>();
     private boolean isReported;
 
     /// {@return the result of a read, whose gaps this collector gets}
@@ -44,6 +49,18 @@ final class MissingProperties {
         if (current != null && !gap.names().isEmpty()) {
             current.gaps.add(gap);
         }
+    }
+
+    /// Reports a property that the mapper was told not to read, perhaps by a mix-in.
+    static void reportIgnored(Class<?> owner, String name) {
+        MissingProperties current = CURRENT.get();
+        if (current != null) {
+            current.ignored.computeIfAbsent(owner, unused -> new HashSet<>()).add(name);
+        }
+    }
+
+    Set<String> ignoredOf(Class<?> owner) {
+        return ignored.getOrDefault(owner, Set.of());
     }
 
     /// {@return whether the mapping reports gaps} Only those of Jackson do.

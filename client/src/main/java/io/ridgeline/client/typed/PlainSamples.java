@@ -32,12 +32,13 @@ final class PlainSamples {
     /// {@return a value of a type; null if it has none for it} Strings and numbers follow from the
     /// name of the component, so that swapped ones are noticed.
     ///
-    /// @param isModest whether numbers are small, and have few digits
+    /// @param isModest whether numbers are small, and they and times have few digits
     static @Nullable Object of(Class<?> type, String name, boolean isModest) {
         int number = isModest ? 1 : 2 + Math.floorMod(name.hashCode(), 97);
-        int wide = isModest ? number : 100_000 + number;
-        long large = isModest ? number : 5_000_000_000L + number;
+        int wide = isModest ? number : 100_000_001 + 2 * number;
+        long large = isModest ? number : 10_000_000_000_000_001L + 2L * number;
         double fraction = isModest ? number : number + 0.123456789;
+        ZonedDateTime time = isModest ? TIME : TIME.plusNanos(15_123_456_789L);
         List<Object> candidates =
                 List.of(
                         name,
@@ -55,19 +56,19 @@ final class PlainSamples {
                         OptionalLong.of(large),
                         OptionalDouble.of(fraction),
                         UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8)),
-                        TIME,
-                        TIME.toInstant(),
-                        TIME.toOffsetDateTime(),
-                        TIME.toOffsetDateTime().toOffsetTime(),
-                        TIME.toLocalDateTime(),
-                        TIME.toLocalDate(),
-                        TIME.toLocalTime(),
-                        TIME.getZone(),
-                        TIME.getOffset(),
-                        Year.from(TIME),
-                        YearMonth.from(TIME),
-                        MonthDay.from(TIME),
-                        Date.from(TIME.toInstant()),
+                        time,
+                        time.toInstant(),
+                        time.toOffsetDateTime(),
+                        time.toOffsetDateTime().toOffsetTime(),
+                        time.toLocalDateTime(),
+                        time.toLocalDate(),
+                        time.toLocalTime(),
+                        time.getZone(),
+                        time.getOffset(),
+                        Year.from(time),
+                        YearMonth.from(time),
+                        MonthDay.from(time),
+                        Date.from(time.toInstant()),
                         Duration.ofSeconds(number),
                         Period.ofDays(number),
                         URI.create("https://example.org/"),

@@ -28,7 +28,7 @@ record RecordCodec<E>(JsonMapping json, EventTypes<E> types) {
             data = json.write(event);
             // An event that cannot be read would block its stream for good.
             RecordReading copy = new RecordReading(json, data, type);
-            loss = RoundTrip.lossOf(event, copy.value()).or(copy::misfit);
+            loss = RoundTrip.lossOf(event, copy).or(copy::misfit);
         } catch (RuntimeException e) {
             throw new EventMappingException(
                     "cannot convert %s to JSON and back%s: %s"

@@ -17,6 +17,7 @@ final class RecordReading {
     private final JsonMapping json;
     private final byte[] data;
     private final Object value;
+    private final MissingProperties missing = new MissingProperties();
     private final List<Gap> gaps;
     private @Nullable JsonElement stored;
     private @Nullable JsonElement rewritten;
@@ -26,7 +27,6 @@ final class RecordReading {
         this.json = json;
         this.data = data;
         Object singleton = type.singleton();
-        MissingProperties missing = new MissingProperties();
         value =
                 singleton != null
                         ? singleton
@@ -60,7 +60,14 @@ final class RecordReading {
                 : List.of(new Gap("", value.getClass(), names, names.size() == fields.size()));
     }
 
-    private static boolean isDefault(@Nullable Object component) {
+    /// {@return whether the application has said that a field is not to be stored}
+    boolean isIgnored(Field field) {
+        return JacksonAnnotations.isIgnored(field)
+                || missing.ignoredOf(field.getDeclaringClass()).stream().anyMatch(name -> isSameName(name, field.getName()));
+    }
+
+    /// {@return whether a component is null, 0 or false}
+    static boolean isDefault(@Nullable Object component) {
         return component == null
                 || component.equals(false)
                 || (component instanceof Number number && number.doubleValue() == 0);
@@ -84,7 +91,10 @@ final class RecordReading {
 
     private List<String> missingIn(Gap gap) {
         JsonObject object = JsonTrees.objectAt(stored(), gap.pointer());
-        return gap.names().stream().filter(name -> !object.has(name)).toList();
+        return gap.names().stream()
+                .filter(name -> !object.has(name))
+                .filter(name -> JacksonAnnotations.aliasesOf(gap.owner(), name).stream().noneMatch(object::has))
+                .toList();
     }
 
     /// {@return why the data evidently is not this record's; empty if it may be}
@@ -99,11 +109,19 @@ final class RecordReading {
                     }
                 }
             }
-            if (gap.isAll() && !unknownIn(gap).isEmpty()) {
+            if (isForeign(gap)) {
                 return Optional.of(describeRename(gap));
             }
         }
         return Optional.empty();
+    }
+
+    /// A mapper that leaves out nulls also writes such objects for a record with a further component.
+    private boolean isForeign(Gap gap) {
+        return gap.isAll()
+                && missingIn(gap).size() == gap.names().size()
+                && !unknownIn(gap).isEmpty()
+                && gap.names().stream().anyMatch(JsonTrees.objectAt(rewritten(), gap.pointer())::has);
     }
 
     /// {@return a description of an object that has both lost and gained properties, if any}

@@ -27,7 +27,7 @@ record RecordType(
         List<TagSource> tagged,
         @Nullable Object singleton) {
     /// A component with an [EventTag].
-    record TagSource(String key, Function<Object, @Nullable Object> value) {}
+    record TagSource(String key, String component, Function<Object, @Nullable Object> value) {}
 
     /// {@return whether a class can stand for a type of events}
     static boolean accepts(Class<?> type) {
@@ -69,7 +69,7 @@ record RecordType(
             for (RecordComponent component : record.getRecordComponents()) {
                 EventTag tag = component.getAnnotation(EventTag.class);
                 if (tag != null) {
-                    sources.add(new TagSource(tag.value(), event -> valueOf(component, event)));
+                    sources.add(new TagSource(tag.value(), component.getName(), event -> valueOf(component, event)));
                 }
             }
         }
@@ -78,7 +78,7 @@ record RecordType(
                 EventTag tag = field.getAnnotation(EventTag.class);
                 if (tag != null) {
                     sources.add(
-                            new TagSource(tag.value(), event -> ValueFields.valueOf(field, event)));
+                            new TagSource(tag.value(), field.getName(), event -> ValueFields.valueOf(field, event)));
                 }
             }
         }

@@ -1,5 +1,7 @@
 package io.ridgeline.client.typed;
 
+import java.time.ZonedDateTime;
+import java.util.function.Predicate;
 import com.google.gson.JsonElement;
 import io.ridgeline.client.internal.ValueFields;
 import java.lang.reflect.Array;
@@ -34,12 +36,16 @@ final class RoundTrip {
     /// The objects that are being compared, since a child may refer to its parent.
     private final Set<Object> open = Collections.newSetFromMap(new IdentityHashMap<>());
 
-    private RoundTrip() {}
+    private final Predicate<Field> isIgnored;
+
+    private RoundTrip(Predicate<Field> isIgnored) {
+        this.isIgnored = isIgnored;
+    }
 
     /// {@return the first difference; empty if there is none} It names no values, since it may end
     /// up in a log.
-    static Optional<String> lossOf(Object event, Object copy) {
-        return Optional.ofNullable(new RoundTrip().compare(event, copy))
+    static Optional<String> lossOf(Object event, RecordReading copy) {
+ return Optional.ofNullable(new RoundTrip(copy::isIgnored).compare(event, copy.value()))
                 .map(loss -> loss.startsWith(".") ? loss.substring(1) : "it" + loss);
     }
 
@@ -48,7 +54,7 @@ final class RoundTrip {
         if (value == null) {
             return copy == null || isEmpty(copy) ? null : " is null, but comes back with a value";
         } else if (copy == null) {
-            return value.equals(Optional.empty()) ? null : " comes back as null";
+            return isEmpty(value) ? null : " comes back as null";
         } else if (value instanceof Number number && copy instanceof Number other) {
             return isSameNumber(number, other) ? null : " comes back as another number";
         } else if (value instanceof byte[] bytes && copy instanceof byte[] other) {
@@ -88,10 +94,12 @@ final class RoundTrip {
         }
         try {
             for (Field field : fields) {
-                String loss =
-                        compare(
-                                ValueFields.valueOf(field, value),
-                                ValueFields.valueOf(field, copy));
+                Object component = ValueFields.valueOf(field, value);
+                Object copied = ValueFields.valueOf(field, copy);
+                String loss = compare(component, copied);
+                if (loss != null && component != null && copied != null && JacksonAnnotations.ignoresParts(field)) {
+                    loss = new RoundTrip(isIgnored.or(part -> JacksonAnnotations.ignoresPart(field, part))).compare(component, copied);
+                }
                 if (loss != null && !isLeftOut(field)) {
                     return "." + field.getName() + loss;
                 }
@@ -102,11 +110,11 @@ final class RoundTrip {
         }
     }
 
-    private static boolean isLeftOut(Field field) {
+    private boolean isLeftOut(Field field) {
         return Modifier.isTransient(field.getModifiers())
                 // Kotlin's "by lazy".
                 || field.getName().endsWith("$delegate")
-                || JacksonAnnotations.isIgnored(field);
+                || isIgnored.test(field);
     }
 
     private static boolean isSameValue(Object value, Object copy) {
@@ -121,6 +129,11 @@ final class RoundTrip {
                             : value.getClass() == copy.getClass());
         } else if (value instanceof Calendar time && copy instanceof Calendar other) {
             return time.getTimeInMillis() == other.getTimeInMillis();
+        } else if (value instanceof ZonedDateTime time && copy instanceof ZonedDateTime other) {
+            // UTC and Z are the same zone.
+            return time.isEqual(other) && time.getZone().normalized().equals(other.getZone().normalized());
+        } else if (value instanceof Throwable) {
+            return value.toString().equals(copy.toString());
         }
         // A Date equals the Timestamp that it came from, but not the other way round.
         return value.equals(copy) || copy.equals(value);
@@ -217,15 +230,23 @@ final class RoundTrip {
         return elements;
     }
 
-    private static boolean isEmpty(Object copy) {
-        return copy.equals(Optional.empty())
-                || copy.equals(OptionalInt.empty())
-                || copy.equals(OptionalLong.empty())
-                || copy.equals(OptionalDouble.empty())
-                || (copy instanceof AtomicReference<?> reference && reference.get() == null)
-                || (copy instanceof Map<?, ?> map && map.isEmpty())
-                || (isSequence(copy) && elementsOf(copy).isEmpty())
-                || (isJsonTree(copy) && treeOf(copy).isJsonNull());
+    /// A mapper can be told to leave out empty values, and to fill them in.
+    private static boolean isEmpty(Object value) {
+        List<Field> fields = value.getClass().isRecord() ? ValueFields.of(value.getClass()) : List.of();
+        if (!fields.isEmpty()) {
+            // A null with @JsonUnwrapped.
+            return fields.stream().allMatch(field -> RecordReading.isDefault(ValueFields.valueOf(field, value)));
+        }
+        return RecordReading.isDefault(value)
+                || value.equals("")
+                || value.equals(Optional.empty())
+                || value.equals(OptionalInt.empty())
+                || value.equals(OptionalLong.empty())
+                || value.equals(OptionalDouble.empty())
+                || (value instanceof AtomicReference<?> reference && reference.get() == null)
+                || (value instanceof Map<?, ?> map && map.isEmpty())
+                || (isSequence(value) && elementsOf(value).isEmpty())
+                || (isJsonTree(value) && treeOf(value).isJsonNull());
     }
 
     /// Jackson's trees distinguish an `int` from a `long`, which JSON does not.

@@ -1,5 +1,6 @@
 package io.ridgeline.client.typed;
 
+import java.util.Collections;
 import io.ridgeline.client.internal.ValueFields;
 import java.lang.reflect.Array;
 import java.lang.reflect.Constructor;
@@ -29,8 +30,10 @@ import org.jspecify.annotations.Nullable;
 /// Builds an instance of a record with a value in every component. The same record always gets the
 /// same values.
 final class Samples {
-    private final int variant;
     private final boolean isModest;
+
+    /// Each digit selects the subtype at one level of nested sealed types.
+    private int variant;
 
     /// The classes that are being built. One that contains itself ends there.
     private final Set<Class<?>> open = new HashSet<>();
@@ -40,17 +43,14 @@ final class Samples {
         this.isModest = isModest;
     }
 
-    /// {@return a sample} It has numbers that reveal a narrower type, unless a constructor refuses
-    /// these.
+    /// {@return a sample}
     ///
-    /// @param variant selects the subtype of each sealed component, from 0
+    /// @param variant selects the subtypes of sealed components; below [Shape#variants]
+    /// @param isModest false for values that reveal a narrower type, which a constructor or a format
+    ///   may refuse
     /// @throws IllegalArgumentException if the record cannot be built
-    static Object of(Class<?> record, int variant) {
-        try {
-            return new Samples(variant, false).instanceOf(record, Map.of());
-        } catch (IllegalArgumentException e) {
-            return new Samples(variant, true).instanceOf(record, Map.of());
-        }
+    static Object of(Class<?> record, int variant, boolean isModest) {
+        return new Samples(variant, isModest).instanceOf(record, Map.of());
     }
 
     /// @param bound the arguments of the enclosing class's type variables
@@ -99,7 +99,8 @@ final class Samples {
                                     new LinkedHashSet<>(),
                                     new TreeSet<>(),
                                     new ArrayDeque<>()));
-            Optional.ofNullable(valueOf(first, name, bound)).ifPresent(elements::add);
+            // A list has its element twice, which reveals a change to a set.
+            Optional.ofNullable(valueOf(first, name, bound)).ifPresent(element -> elements.addAll(Collections.nCopies(isModest ? 1 : 2, element)));
             return elements;
         } else if (ValueFields.isOfJdk(type) && Map.class.isAssignableFrom(type)) {
             Map<Object, Object> entries =
@@ -113,9 +114,11 @@ final class Samples {
             return entries;
         }
         Class<?> concrete = type;
+        int outerVariant = variant;
         if (Shape.isChoice(type)) {
             List<Class<?>> subtypes = Shape.subtypesOf(type);
             concrete = subtypes.get(variant % subtypes.size());
+            variant /= subtypes.size();
         } else if (ValueFields.isOfJdk(type) || Modifier.isAbstract(type.getModifiers())) {
             throw new IllegalArgumentException(name + " is a " + type.getName());
         }
@@ -125,7 +128,9 @@ final class Samples {
                     type.getTypeParameters()[i],
                     bound.getOrDefault(arguments.get(i), arguments.get(i)));
         }
-        return open.contains(concrete) ? null : instanceOf(concrete, inner);
+        Object instance = open.contains(concrete) ? null : instanceOf(concrete, inner);
+        variant = outerVariant;
+        return instance;
     }
 
     private static <T> T pick(Class<?> type, String name, List<T> candidates) {

@@ -19,12 +19,17 @@ import java.util.TreeMap;
 /// The components of a class with their types, down to those of the JDK, such as `{count: int,
 /// price: {cents: long}}`. It has no names of the application's classes, so that these can change.
 final class Shape {
+    private static final int VARIANTS_MAX = 10_000;
+
     /// The classes that are described already. Further mentions are their number.
     private final Map<Class<?>, Integer> numbers = new HashMap<>();
 
     private final SortedMap<String, Class<?>> enums = new TreeMap<>();
     private final String text;
-    private int subtypesMax = 1;
+    private int variants = 1;
+
+    /// The product of the numbers of subtypes of the sealed types around the current one.
+    private int choicesAbove = 1;
 
     Shape(Class<?> type) {
         text = describe(type, "");
@@ -39,9 +44,9 @@ final class Shape {
         return enums;
     }
 
-    /// {@return the highest number of subtypes of any sealed type in the class; at least 1}
-    int subtypesMax() {
-        return subtypesMax;
+    /// {@return the number of [Samples] in which every subtype of a sealed type occurs}
+    int variants() {
+        return variants;
     }
 
     /// {@return the concrete classes of a sealed type, sorted by their simple names}
@@ -98,13 +103,16 @@ final class Shape {
                             .toString();
         } else if (isChoice(type)) {
             List<Class<?>> subtypes = subtypesOf(type);
-            subtypesMax = Math.max(subtypesMax, subtypes.size());
+            int outer = choicesAbove;
+            choicesAbove = Math.min(VARIANTS_MAX, outer * subtypes.size());
+            variants = Math.max(variants, choicesAbove);
             StringJoiner choices = new StringJoiner(" | ", "(", ")");
             subtypes.forEach(each ->
                     choices.add(
                             each.getSimpleName()
                                     + " "
                                     + describe(each, path + "." + each.getSimpleName())));
+            choicesAbove = outer;
             return choices.toString();
         }
         StringJoiner components = new StringJoiner(", ", "{", "}");

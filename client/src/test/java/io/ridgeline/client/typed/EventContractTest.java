@@ -86,8 +86,8 @@ class EventContractTest {
                         {"format": 1,"events": [{"type": "Sold","schema": 1,\
                         "components": "{buyer: String, day: LocalDate, methods: List<[CARD, CASH]>, price: {cents: long, rate: BigDecimal}, seat: String}",\
                         "tags": ["seat=seat"],\
-                        "sample": {"seat": "seat","buyer": "buyer","price": {"cents": 5000000023,"rate": 23.123456789012345678},"methods": ["CASH"],"day": "2025-03-04"},\
-                        "values": {"buyer": "buyer","day": "2025-03-04","price.cents": "5000000023","price.rate": "23.123456789012345678","seat": "seat"},\
+                        "sample": {"seat": "seat","buyer": "buyer","price": {"cents": 10000000000000047,"rate": 23.123456789012345678},"methods": ["CASH","CASH"],"day": "2025-03-04"},\
+                        "values": {"buyer": "buyer","day": "2025-03-04","methods.size()": "2","price.cents": "10000000000000047","price.rate": "23.123456789012345678","seat": "seat"},\
                         "constants": {"methods[]": {"CARD": "CARD","CASH": "CASH"}}}]}\
                         """);
     }
@@ -213,6 +213,59 @@ class EventContractTest {
     void componentsCanBeRemovedAddedAndGivenAnAlias() {
         Stream.of(Sold.class, Shorter.class, Longer.class, WithAlias.class)
                 .forEach(release -> record(EventContract.of(release)));
+    }
+
+    enum Tier { GOLD, SILVER }
+
+    enum RenamedTier { @JsonAlias("GOLD") PREMIUM, SILVER }
+
+    @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME)
+    @JsonSubTypes({@JsonSubTypes.Type(Amex.class), @JsonSubTypes.Type(Visa.class)})
+    sealed interface Network {}
+
+    record Amex(int fee) implements Network {}
+
+    record Visa(int fee) implements Network {}
+
+    @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME)
+    @JsonSubTypes({@JsonSubTypes.Type(ByCard.class), @JsonSubTypes.Type(InCash.class)})
+    sealed interface Payment {}
+
+    record ByCard(Network network) implements Payment {}
+
+    record InCash() implements Payment {}
+
+    record Ranked(@EventTag("tier") Tier tier, List<String> notes, Instant at, long points, Payment payment) {}
+
+    @EventType("Ranked")
+    record OtherTier(@EventTag("tier") RenamedTier tier) {}
+
+    @EventType("Ranked")
+    record DistinctNotes(Set<String> notes) {}
+
+    @EventType("Ranked")
+    record Millis(Date at) {}
+
+    @EventType("Ranked")
+    record Fractional(double points) {}
+
+    enum FewerTiers { SILVER }
+
+    @EventType(value = "Ranked", schema = 2)
+    record Upcast(FewerTiers tier) {}
+
+    @Test
+    void changesThatAffectOnlySomeValuesFail() throws IOException {
+        record(EventContract.of(Ranked.class));
+
+        assertThat(file()).content().contains("\"@type\": \"Amex\"", "\"@type\": \"Visa\"", "\"@type\": \"InCash\"");
+        assertRefused(EventContract.of(OtherTier.class), "the tag tier with the values [GOLD]");
+        assertRefused(EventContract.of(DistinctNotes.class), "notes.size() was stored as 2");
+        assertRefused(EventContract.of(Millis.class), "Ranked, schema 1");
+        assertRefused(EventContract.of(Fractional.class), "would be read as");
+        assertRefused(
+                EventContract.of(EventTypes.of(Upcast.class).upcasting(Upcasters.builder().target("Ranked", 2).step("Ranked", 1, UnaryOperator.identity()).build())),
+                "GOLD");
     }
 
     record Named(String firstName, int age) {}

@@ -1,5 +1,6 @@
 package io.ridgeline.client.typed;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -123,6 +124,7 @@ class ReadingTest {
         assertThatThrownBy(() ->
                         events.read(Added.class, json("{'item':'tea','prices':[{'amount':5}]}")))
                 .hasMessageContaining("has [amount] in /prices/0");
+        assertThatThrownBy(() -> events.read(Placed.class, json("{'id':'1','card':{'number':'1'}}"))).hasMessageContaining("has [number] in /card");
     }
 
     @JsonTypeInfo(use = JsonTypeInfo.Id.NAME)
@@ -132,6 +134,9 @@ class ReadingTest {
     record Closed(@Nullable String by) {}
 
     record Emptied() {}
+
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    record Noted(@Nullable String note) {}
 
     @ParameterizedTest
     @MethodSource(DEFAULTS)
@@ -147,6 +152,7 @@ class ReadingTest {
         assertThat(events.read(Closed.class, json("{'reason':'late'}")))
                 .isEqualTo(new Closed(null));
         assertThat(events.read(Emptied.class, json("{'reason':'late'}"))).isEqualTo(new Emptied());
+        assertThat(events.read(Noted.class, json("{'author':'Ann'}"))).isEqualTo(new Noted(null));
     }
 
     @SuppressWarnings("ArrayRecordComponent")

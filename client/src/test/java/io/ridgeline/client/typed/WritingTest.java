@@ -1,5 +1,11 @@
 package io.ridgeline.client.typed;
 
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import com.fasterxml.jackson.annotation.Nulls;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -290,6 +296,40 @@ class WritingTest {
                         Set.of("a", "b"),
                         Map.of("a", List.of(2L)))) {
             assertThat(events.copy(Changed.class, new Changed<>(value)).value()).isNotNull();
+        }
+    }
+
+    record Credentials(String user, String password) {}
+
+    record Hidden(String shown, String mixedIn) {}
+
+    interface HiddenMixIn {
+        @JsonIgnore
+        String mixedIn();
+    }
+
+    record OnPurpose(
+            @JsonProperty(access = JsonProperty.Access.WRITE_ONLY) String secret,
+            @JsonIgnoreProperties("password") Credentials credentials,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> notes,
+            @JsonSetter(nulls = Nulls.AS_EMPTY) @Nullable String text,
+            @JsonUnwrapped @Nullable Address address,
+            @JsonFormat(pattern = "yyyy-MM-dd'T'HH:mmXXX") ZonedDateTime time) {}
+
+    @ParameterizedTest
+    @MethodSource(DEFAULTS)
+    void whatTheApplicationLeavesOutOnPurposeIsNoLoss(Conversions events) {
+        OnPurpose event = new OnPurpose("s", new Credentials("ann", "p"), List.of(), null, null, ZonedDateTime.parse("2027-03-01T00:30Z[UTC]"));
+
+        assertThat(events.write(OnPurpose.class, event).dataText()).contains("ann").doesNotContain("secret", "password", "notes");
+    }
+
+    @Test
+    void aMixInCanLeaveOutAComponent() {
+        for (JsonMapping json : List.of(
+                new Jackson2Mapping(new ObjectMapper().addMixIn(Hidden.class, HiddenMixIn.class)),
+                new Jackson3Mapping(JsonMapper.builder().addMixIn(Hidden.class, HiddenMixIn.class).build()))) {
+            assertThat(new Conversions(json).write(Hidden.class, new Hidden("a", "b")).dataText()).isEqualTo("{\"shown\":\"a\"}");
         }
     }
 

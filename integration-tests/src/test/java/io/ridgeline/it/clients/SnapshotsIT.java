@@ -139,7 +139,7 @@ class SnapshotsIT {
         assertThat(admin.read(Source.stream("$snapshot/a-1")).first().orElseThrow().metadataText())
                 .as("the stored format")
                 .isEqualTo(
-                        "{\"format\":\"1\",\"version\":5,\"firstVersion\":0,\"erasureNotices\":0,\"skippedEvents\":0,\"lastId\":\"%s\",\"lastOrdinal\":\"%s\",\"state\":\"55c8e12d5e45d4b4\"}"
+                        "{\"format\":\"1\",\"version\":5,\"firstVersion\":0,\"erasureNotices\":0,\"skippedEvents\":0,\"lastId\":\"%s\",\"lastOrdinal\":\"%s\",\"state\":\"55c8e12d5e45d4b4\",\"initialState\":\"e638fad0b8f74a2b\"}"
                                 .formatted(last.id(), last.ordinal()));
         assertThat(load(texts("1"), "a-1")).isEqualTo("1234567 1");
         applied.set(0);
@@ -325,6 +325,13 @@ class SnapshotsIT {
         }
         settle();
         assertThat(snapshots("a-10", "")).isEmpty();
+    }
+
+    @Test
+    void aSnapshotOfAnotherInitialStateIsNotUsed() {
+        write("a-12", "", "123");
+
+        assertThat(writer.aggregates("0", (text, event) -> text + event.dataText()).snapshots("1", TEXT).build().load("a-12").state()).isEqualTo("0123");
     }
 
     @Test
