@@ -3,7 +3,7 @@ package io.ridgeline.it.modelbased.step;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.google.common.base.Suppliers;
+import com.google.common.util.concurrent.Futures;
 import io.ridgeline.cli.backup.BackupWriter;
 import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.Source;
@@ -17,14 +17,17 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.function.Supplier;
+import java.util.concurrent.FutureTask;
 
 /// Creates, prunes, scrubs and damages backups.
 final class BackupSteps {
-    /// Ten of these fill the first file of a backup, after which it reports its progress.
     private static final int BALLAST_BYTES = 500_000;
 
-    private static final int BALLAST_EVENTS = 12;
+    /// This many fill the first file of a backup, after which it reports its progress.
+    private static final int COPIED_EVENTS = 10;
+
+    /// The newest 2 MiB stay in a node's cache, where no purge reaches them.
+    private static final int BALLAST_EVENTS = COPIED_EVENTS + 6;
 
     private BackupSteps() {}
 
@@ -56,11 +59,10 @@ final class BackupSteps {
         for (int i = 0; i < BALLAST_EVENTS; i++) {
             ballast.append(1, BALLAST_BYTES, 0);
         }
-        // The last event is in the open segment, which is not purged.
-        RecordedEvent notYetCopied = ballast.stored(BALLAST_EVENTS - 2);
+        RecordedEvent notYetCopied = ballast.stored(COPIED_EVENTS);
         // It runs once, and holds up the downloads of all partitions.
-        Supplier<Boolean> race =
-                Suppliers.memoize(() -> {
+        FutureTask<Boolean> race =
+                new FutureTask<>(() -> {
                     if (!run.events().readable().isEmpty()) {
                         DeletionSteps.trim(run);
                     }
@@ -76,7 +78,8 @@ final class BackupSteps {
                             new io.ridgeline.cli.backup.BackupFolder(run.backups().path()),
                             isFull,
                             _ -> {
-                                var _ = race.get();
+                                race.run();
+                                var _ = Futures.getUnchecked(race);
                             });
             assertThat(result.mayLackEvents()).as("whether the backup lacks events").isFalse();
         } catch (IOException e) {
