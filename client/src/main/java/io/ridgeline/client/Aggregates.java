@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The states that were used last stay in memory, so a command on one of them takes a single round
 /// trip. An outdated state does no harm: its append conflicts, and a refusal counts only after a
-/// linearizable read has found no newer events. The next command or load also notices an erasure or
-/// a trim, and reads the stream again. So it does if a restore or a repair has replaced its events.
-/// A skipped event is noticed by a load or a refusal, but not by a command that appends.
+/// linearizable read has found no newer events. The next command or load also notices an erasure, a
+/// trim or a skipped event, and reads the stream again. So it does if a restore or a repair has
+/// replaced its events.
 ///
 /// Thread-safe; keep one for the whole application. Its commands on the same stream run one after
 /// the other, so they do not conflict with each other. All methods block.
@@ -180,8 +180,14 @@ public final class Aggregates<S> {
                     // The only other stream with a condition has the notices of erasures.
                     seen = states.reloadAfterErasure(source, e.currentVersion() + 1);
                 } else if (e.currentVersion() == seen.version()) {
-                    // A trim has deleted events of the state.
+                    // A trim or a skip has removed events that the state may include.
+                    KnownAggregate.Revision refused = seen.revision();
                     seen = states.latest(source, seen);
+                    if (seen.revision().firstVersion() <= refused.firstVersion()
+                            && seen.revision().skippedEvents() <= refused.skippedEvents()) {
+                        // The node that was read lags behind, so the conflict may come again.
+                        retries.after(e, attempt++);
+                    }
                 } else {
                     retries.after(e, attempt++);
                     seen = states.catchUp(source, seen);

@@ -65,6 +65,7 @@ public final class Append {
     private long afterOrdinal;
     private long erasureNotices = -1;
     private long firstVersion;
+    private long skippedEvents;
     private io.ridgeline.api.v1.@Nullable Trim trim;
 
     Append(RidgelineClient client, String stream) {
@@ -132,10 +133,11 @@ public final class Append {
         return this;
     }
 
-    /// Adds the condition that the first stream has had no erasure or trim since a revision.
+    /// Adds the condition that the first stream has had no erasure, trim or skip since a revision.
     Append expectRevision(KnownAggregate.Revision revision) {
         erasureNotices = revision.erasureNotices();
         firstVersion = revision.firstVersion();
+        skippedEvents = revision.skippedEvents();
         return this;
     }
 
@@ -360,7 +362,9 @@ public final class Append {
             request.setTrim(trim);
         }
         if (erasureNotices >= 0) {
-            request.setErasureNotices(erasureNotices).setFirstVersion(firstVersion);
+            request.setErasureNotices(erasureNotices)
+                    .setFirstVersion(firstVersion)
+                    .setSkippedEvents(skippedEvents);
         }
         return request.build();
     }

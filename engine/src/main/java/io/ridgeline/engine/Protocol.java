@@ -46,6 +46,9 @@ public final class Protocol {
     /// erase.
     public static final int SNAPSHOTS = 7;
 
+    /// The first log version whose nodes all tell clients the number of a stream's skipped events.
+    public static final int SKIP_COUNTS = 7;
+
     /// The supported versions. A release that raises the highest one keeps the one before, so that
     /// nodes can be upgraded one after the other.
     public static final ProtocolVersions VERSIONS = new ProtocolVersions(1, 7);

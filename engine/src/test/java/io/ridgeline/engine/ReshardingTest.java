@@ -11,9 +11,11 @@ import io.ridgeline.engine.lineage.SlotSet;
 import io.ridgeline.engine.request.AppendCondition;
 import io.ridgeline.engine.request.AppendResult;
 import io.ridgeline.engine.request.ExecuteTransaction;
+import io.ridgeline.engine.request.Expectation;
 import io.ridgeline.engine.request.PartitionPosition;
 import io.ridgeline.engine.request.QueryCondition;
 import io.ridgeline.engine.request.SnapshotStreams;
+import io.ridgeline.engine.request.StreamCondition;
 import io.ridgeline.engine.state.PartitionStatus;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
@@ -208,6 +210,33 @@ class ReshardingTest {
         execute(CHILD, new Trim(STREAM, 0, 0).toTransaction(new UUID(1, 1), 0));
 
         assertThat(firstSnapshotInParent()).isOne();
+    }
+
+    @Test
+    void aConditionCountsTheSkipsInTheParentAndTheChild() {
+        split();
+        assertAppends(a, CHILD, 1);
+        for (PartitionId partition : List.of(PARENT, CHILD)) {
+            assertThat(
+                            cluster.command(
+                                    Objects.requireNonNull(cluster.coordinator(partition)),
+                                    reply -> new AdminCommand.SkipEvent(partition, 0, "", reply)))
+                    .isEqualTo(new CommandResult.Done());
+        }
+        cluster.run(SECOND);
+
+        assertThat(appendWithSkips(1))
+                .isEqualTo(
+                        new AppendResult.VersionConflict(
+                                CHILD, STREAM, new Expectation.SkippedAtMost(1), 1));
+        assertThat(appendWithSkips(2)).isInstanceOf(AppendResult.Appended.class);
+    }
+
+    private AppendResult appendWithSkips(long known) {
+        return execute(
+                CHILD,
+                Transaction.of(KEY, List.of(SingleNode.event(++events, KEY, ""))),
+                List.of(new StreamCondition(STREAM, new Expectation.SkippedAtMost(known))));
     }
 
     private Transaction snapshot() {

@@ -1,5 +1,6 @@
 package io.ridgeline.engine.coordinator;
 
+import io.ridgeline.engine.Protocol;
 import io.ridgeline.engine.context.ReplicaContext;
 import io.ridgeline.engine.log.ReplicaLog;
 import io.ridgeline.engine.query.HiddenEvents;
@@ -106,11 +107,12 @@ final class ConditionCheck {
     private @Nullable AppendResult check(StreamCondition condition) {
         if (condition.expect() instanceof Expectation.NotTrimmed(long version)) {
             return log.ancestry().isTrimmed(condition.stream(), version)
-                    ? new AppendResult.VersionConflict(
-                            context.partition(),
-                            condition.stream(),
-                            condition.expect(),
-                            log.ancestry().lastVersion(condition.stream()))
+                    ? versionConflict(condition)
+                    : null;
+        }
+        if (condition.expect() instanceof Expectation.SkippedAtMost(long count)) {
+            return areSkipsCounted() && log.ancestry().skippedEvents(condition.stream()) > count
+                    ? versionConflict(condition)
                     : null;
         }
         long last = log.ancestry().lastVersion(condition.stream());
@@ -121,6 +123,20 @@ final class ConditionCheck {
                 ? null
                 : new AppendResult.VersionConflict(
                         context.partition(), condition.stream(), condition.expect(), last);
+    }
+
+    /// A writer that reads from an older node could never learn the right count (S4).
+    private boolean areSkipsCounted() {
+        return !log.memberships().isEmpty()
+                && log.memberships().latest().logVersion() >= Protocol.SKIP_COUNTS;
+    }
+
+    private AppendResult versionConflict(StreamCondition condition) {
+        return new AppendResult.VersionConflict(
+                context.partition(),
+                condition.stream(),
+                condition.expect(),
+                log.ancestry().lastVersion(condition.stream()));
     }
 
     private @Nullable AppendResult check(QueryCondition condition, String partitionKey) {

@@ -176,6 +176,17 @@ public final class Ancestry {
         return null;
     }
 
+    /// {@return the number of a stream's skipped events} In an ancestor, only confirmed skips
+    /// count, since no answer of this log waits for them.
+    public long skippedEvents(StreamKey stream) {
+        long count = log.memberships().latest().skipped().countIn(stream);
+        // An ancestor without the key has no events of the stream.
+        for (int i = 0; i < ancestors.size(); i++) {
+            count += ancestors.get(i).log.memberships().skipped().countIn(stream);
+        }
+        return count;
+    }
+
     /// {@return false if [#find] would find none of a transaction's events}
     boolean mayContainAny(Transaction transaction) {
         for (ReplicaLog each : logsOf(transaction.partitionKey())) {

@@ -53,6 +53,7 @@ final class NodeMessageCodec {
     private static final int EMPTY = 4;
     private static final int NOT_EMPTY = 5;
     private static final int NOT_TRIMMED = 6;
+    private static final int SKIPPED_AT_MOST = 7;
 
     // An unknown kind of condition is refused, never ignored.
     private static final int STREAM_CONDITION = 1;
@@ -84,10 +85,7 @@ final class NodeMessageCodec {
                 out.varint(forward.hops());
                 nodes(forward.tried(), out);
                 out.varint(Math.max(0, forward.remainingNanos()));
-                out.varint(forward.conditions().size());
-                for (AppendCondition condition : forward.conditions()) {
-                    condition(condition, out);
-                }
+                conditions(forward.conditions(), false, out);
                 out.varint(forward.transaction().lengthBytes());
                 out.raw(forward.transaction().payload());
                 out.u64(forward.receiverStartedAt());
@@ -97,7 +95,12 @@ final class NodeMessageCodec {
                     out.u8(STEPS.indexOf(step.kind()));
                     step.attempt().encode(out);
                 }
-                PartitionMessageCodec.lastTime(forward.after(), out);
+                if (count(forward.conditions(), true) == 0) {
+                    PartitionMessageCodec.lastTime(forward.after(), out);
+                } else {
+                    out.u64(forward.after());
+                    conditions(forward.conditions(), true, out);
+                }
                 yield FORWARD;
             }
             case ExecuteAnswer answer -> {
@@ -158,33 +161,7 @@ final class NodeMessageCodec {
                 yield new Heartbeat(
                         sequence, echoStartedAt, echo, versions, stalled, complete, digest);
             }
-            case FORWARD -> {
-                long requestId = in.size();
-                PartitionId partition = new PartitionId(in.u32());
-                int hops = in.small();
-                List<NodeId> tried = nodes(in);
-                long remaining = in.size();
-                int count = in.count(3);
-                List<AppendCondition> conditions = new ArrayList<>(count);
-                for (int i = 0; i < count; i++) {
-                    conditions.add(condition(in));
-                }
-                yield new ExecuteForward(
-                        requestId,
-                        partition,
-                        hops,
-                        tried,
-                        remaining,
-                        conditions,
-                        transaction(in),
-                        in.u64(),
-                        isAbsent(in)
-                                ? null
-                                : new TransactionStep(
-                                        STEPS.get(in.place(STEPS.size())),
-                                        TransactionAttempt.decode(in)),
-                        PartitionMessageCodec.lastTime(in));
-            }
+            case FORWARD -> forward(in);
             case ANSWER -> new ExecuteAnswer(in.size(), AppendResultCodec.decode(in));
             case OUTDATED -> new OutdatedIncarnation(in.u64());
             case READ_FORWARD ->
@@ -199,6 +176,37 @@ final class NodeMessageCodec {
             case CLOSE_ANSWER -> new CloseAnswer(closedTimes(in));
             default -> null;
         };
+    }
+
+    private static ExecuteForward forward(ByteReader in) {
+        long requestId = in.size();
+        PartitionId partition = new PartitionId(in.u32());
+        int hops = in.small();
+        List<NodeId> tried = nodes(in);
+        long remaining = in.size();
+        List<AppendCondition> conditions = conditions(in);
+        Transaction transaction = transaction(in);
+        long receiverStartedAt = in.u64();
+        TransactionStep step =
+                isAbsent(in)
+                        ? null
+                        : new TransactionStep(
+                                STEPS.get(in.place(STEPS.size())), TransactionAttempt.decode(in));
+        long after = PartitionMessageCodec.lastTime(in);
+        if (in.remaining() > 0) {
+            conditions.addAll(conditions(in));
+        }
+        return new ExecuteForward(
+                requestId,
+                partition,
+                hops,
+                tried,
+                remaining,
+                conditions,
+                transaction,
+                receiverStartedAt,
+                step,
+                after);
     }
 
     /// Reads the flag before an optional field, at which the messages of earlier versions end.
@@ -293,6 +301,41 @@ final class NodeMessageCodec {
         }
     }
 
+    /// Conditions on skipped events go to the end of a message, where older releases ignore them.
+    /// The protocol version does not tell whether the receiver knows them (S4).
+    private static boolean isTrailing(AppendCondition condition) {
+        return condition instanceof StreamCondition(_, Expectation.SkippedAtMost _);
+    }
+
+    private static int count(List<AppendCondition> conditions, boolean trailing) {
+        int count = 0;
+        for (AppendCondition condition : conditions) {
+            if (isTrailing(condition) == trailing) {
+                count++;
+            }
+        }
+        return count;
+    }
+
+    private static void conditions(
+            List<AppendCondition> conditions, boolean trailing, ByteWriter out) {
+        out.varint(count(conditions, trailing));
+        for (AppendCondition condition : conditions) {
+            if (isTrailing(condition) == trailing) {
+                condition(condition, out);
+            }
+        }
+    }
+
+    private static List<AppendCondition> conditions(ByteReader in) {
+        int count = in.count(3);
+        List<AppendCondition> conditions = new ArrayList<>(count);
+        for (int i = 0; i < count; i++) {
+            conditions.add(condition(in));
+        }
+        return conditions;
+    }
+
     private static void condition(AppendCondition condition, ByteWriter out) {
         switch (condition) {
             case StreamCondition(StreamKey stream, Expectation expect) -> {
@@ -348,6 +391,10 @@ final class NodeMessageCodec {
                 out.u8(NOT_TRIMMED);
                 out.varint(version);
             }
+            case Expectation.SkippedAtMost(long count) -> {
+                out.u8(SKIPPED_AT_MOST);
+                out.varint(count);
+            }
             case Expectation.ExactVersion(long version) -> {
                 out.u8(EXACT);
                 out.varint(version);
@@ -364,6 +411,7 @@ final class NodeMessageCodec {
             case EMPTY -> new Expectation.Empty();
             case NOT_EMPTY -> new Expectation.NotEmpty();
             case NOT_TRIMMED -> new Expectation.NotTrimmed(in.size());
+            case SKIPPED_AT_MOST -> new Expectation.SkippedAtMost(in.size());
             case EXACT -> new Expectation.ExactVersion(in.size());
             default -> throw new MalformedDataException("expectation of kind " + kind);
         };

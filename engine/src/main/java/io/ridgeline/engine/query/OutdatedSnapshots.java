@@ -25,11 +25,7 @@ final class OutdatedSnapshots {
     static boolean contains(String partitionKey, Events snapshot, List<SkippedEvents> skipped) {
         StreamKey subject =
                 new StreamKey(partitionKey, SnapshotStreams.subjectOf(snapshot.stream()));
-        long count =
-                skipped.stream()
-                        .flatMap(each -> each.all().stream())
-                        .filter(each -> each.stream().equals(subject))
-                        .count();
+        long count = skipped.stream().mapToLong(each -> each.countIn(subject)).sum();
         return count > 0 && count > knownSkips(snapshot);
     }
 

@@ -76,6 +76,15 @@ public sealed interface Expectation {
         }
     }
 
+    /// Requires that no more than a number of the stream's events are skipped, and accepts any last
+    /// version. Older releases ignore this expectation.
+    record SkippedAtMost(long count) implements Expectation {
+        @Override
+        public boolean holdsFor(long lastVersion) {
+            return true;
+        }
+    }
+
     /// {@return the expectation that the next event gets a version}
     static Expectation nextVersion(long version) {
         return version == 0 ? new NoStream() : new ExactVersion(version - 1);

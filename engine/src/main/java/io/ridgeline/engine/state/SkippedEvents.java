@@ -1,5 +1,6 @@
 package io.ridgeline.engine.state;
 
+import io.ridgeline.spi.event.StreamKey;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.SortedMap;
@@ -47,6 +48,11 @@ public final class SkippedEvents {
     /// {@return the skipped event with a sequence; null if that event is not skipped}
     public @Nullable SkippedEvent get(long sequence) {
         return bySequence.get(sequence);
+    }
+
+    /// {@return the number of the events that belong to a stream}
+    public long countIn(StreamKey stream) {
+        return isEmpty() ? 0 : all().stream().filter(each -> each.stream().equals(stream)).count();
     }
 
     /// {@return the events, sorted by sequence}

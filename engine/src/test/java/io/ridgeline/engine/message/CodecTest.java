@@ -35,6 +35,7 @@ import io.ridgeline.engine.message.ToCoordinator.ReplicateRefusal;
 import io.ridgeline.engine.message.ToCoordinator.ReplicateWriteAck;
 import io.ridgeline.engine.message.ToCoordinator.RoundAnswer;
 import io.ridgeline.engine.message.ToCoordinator.Superseded;
+import io.ridgeline.engine.request.AppendCondition;
 import io.ridgeline.engine.request.AppendResult;
 import io.ridgeline.engine.request.Expectation;
 import io.ridgeline.engine.request.PartitionPosition;
@@ -424,6 +425,28 @@ class CodecTest {
                     List<Message> again = read(longer);
                     assertThat(frame(again.getFirst())).as(name).isEqualTo(frame);
                 });
+    }
+
+    @Test
+    void aConditionOnSkipsFollowsTheFieldsThatOlderReleasesRead() {
+        AppendCondition exact = new StreamCondition(S, new Expectation.ExactVersion(4));
+        AppendCondition skips = new StreamCondition(S, new Expectation.SkippedAtMost(2));
+        int body = frame().length + 5;
+        for (long after : new long[] {0, Ordinals.TIME_MIN}) {
+            byte[] without = frame(forward(List.of(exact), after));
+            byte[] with = frame(forward(List.of(skips, exact), after));
+
+            assertThat(Arrays.copyOfRange(with, body, with.length))
+                    .startsWith(Arrays.copyOfRange(without, body, without.length));
+            ExecuteForward decoded = (ExecuteForward) read(with).getFirst();
+            assertThat(decoded.conditions()).containsExactly(exact, skips);
+            assertThat(decoded.after()).isEqualTo(after);
+        }
+    }
+
+    private static ExecuteForward forward(List<AppendCondition> conditions, long after) {
+        return new ExecuteForward(
+                6, P, 1, List.of(), 5_000, conditions, transaction(), 2, null, after);
     }
 
     @Test

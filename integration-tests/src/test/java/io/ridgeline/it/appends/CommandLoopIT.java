@@ -9,6 +9,7 @@ import io.ridgeline.client.Append;
 import io.ridgeline.client.CommandResult;
 import io.ridgeline.client.Erase;
 import io.ridgeline.client.EventData;
+import io.ridgeline.client.MissingEventsException;
 import io.ridgeline.client.Query;
 import io.ridgeline.client.QueryResult;
 import io.ridgeline.client.Read;
@@ -341,13 +342,29 @@ class CommandLoopIT {
         }
 
         @Test
-        void leaveOutSkippedEventsOnceTheCacheIsCleared() {
-            RecordedEvent wrong = sums.execute(stream, add(100)).events().getFirst();
-            client.operations().skip(wrong, "test");
+        void decideWithoutEventsThatWereSkippedSinceTheyWereCached() {
+            Aggregates<Integer> once = sums(client).attemptsMax(1).build();
+            Aggregates<Integer> strict = sums(client).refusePlaceholders().build();
+            RecordedEvent wrong = once.execute(stream, add(100)).events().getFirst();
+            strict.load(stream);
+            other.operations().skip(wrong, "test");
 
-            sums.clearCache();
+            assertThatThrownBy(() -> strict.execute(stream, add(1)))
+                    .isInstanceOf(MissingEventsException.class);
+            assertThat(once.execute(stream, add(1)).aggregate()).isEqualTo(new Aggregate<>(1, 1));
+        }
 
-            assertThat(sums.execute(stream, add(1)).aggregate()).isEqualTo(new Aggregate<>(1, 1));
+        @Test
+        void needNoSecondAttemptForEarlierSkipsAndThenUseTheCache() {
+            other.operations().skip(sums.execute(stream, add(100)).events().getFirst(), "test");
+            addElsewhere(10);
+            Aggregates<Integer> once = sums(client).attemptsMax(1).build();
+
+            assertThat(once.execute(stream, add(1)).aggregate()).isEqualTo(new Aggregate<>(11, 2));
+            evolved.clear();
+            once.execute(stream, add(1));
+
+            assertThat(evolved).containsExactly(3L);
         }
     }
 }

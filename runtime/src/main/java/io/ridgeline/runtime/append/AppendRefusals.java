@@ -172,6 +172,7 @@ public final class AppendRefusals {
             case Expectation.Empty _ -> "empty";
             case Expectation.NotEmpty _ -> "not-empty";
             case Expectation.NotTrimmed kept -> "no trim of version " + kept.version();
+            case Expectation.SkippedAtMost known -> "at most " + known.count() + " skipped events";
             case Expectation.ExactVersion exact -> Long.toString(exact.version());
         };
     }

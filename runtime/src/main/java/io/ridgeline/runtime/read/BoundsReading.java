@@ -96,9 +96,8 @@ public final class BoundsReading implements Reading<GetBoundsResponse> {
                                     end.index()))
                     .setSkippedEvents(
                             ofKey.all().stream()
-                                    .flatMap(each -> each.published().skipped().all().stream())
-                                    .filter(each -> each.stream().equals(stream))
-                                    .count());
+                                    .mapToLong(each -> each.published().skipped().countIn(stream))
+                                    .sum());
         }
         for (Partition ancestor : ofKey.ancestors()) {
             bounds.addAncestors(

@@ -1,15 +1,20 @@
 package io.ridgeline.simulation.checker;
 
+import io.ridgeline.engine.log.Configuration;
+import io.ridgeline.engine.state.SkippedEvents;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.Erasure;
 import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.storage.Entry;
+import io.ridgeline.spi.storage.EntryKind;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +34,7 @@ public final class ChosenEvents {
     private final Map<StreamKey, List<VersionAtIndex>> lastVersions = new HashMap<>();
     private final List<Long> sequenceEnds = new ArrayList<>();
     private final List<Entry> transactions = new ArrayList<>();
+    private final NavigableMap<Long, SkippedEvents> skippedByIndex = new TreeMap<>();
     private final ErasureChecker erasures;
     private long nextSequence;
 
@@ -48,6 +54,8 @@ public final class ChosenEvents {
         lineage.onChosen(entry);
         if (entry.hasEvents()) {
             onTransaction(entry, entry.transaction());
+        } else if (entry.kind() == EntryKind.CONFIGURATION) {
+            skippedByIndex.put(entry.index(), Configuration.decode(entry.payload()).skipped());
         }
         order.onChosen(entry);
         sequenceEnds.add(nextSequence);
@@ -59,6 +67,7 @@ public final class ChosenEvents {
         erasures.giveUpAfter(index);
         nextSequence = sequenceEnd(index);
         sequenceEnds.subList((int) index, sequenceEnds.size()).clear();
+        skippedByIndex.tailMap(index, false).clear();
         transactions.removeIf(entry -> entry.index() > index);
         byId.values().removeIf(entry -> entry.index() > index);
         lastVersions.values().forEach(versions -> versions.removeIf(at -> at.index() > index));
@@ -156,6 +165,12 @@ public final class ChosenEvents {
     /// {@return the sequence that follows the last event up to an index}
     public long sequenceEnd(long index) {
         return index == 0 ? 0 : sequenceEnds.get((int) index - 1);
+    }
+
+    /// {@return the skipped events in the log up to an index}
+    SkippedEvents skipped(long index) {
+        Map.Entry<Long, SkippedEvents> last = skippedByIndex.floorEntry(index);
+        return last == null ? SkippedEvents.NONE : last.getValue();
     }
 
     /// {@return the chosen erasures}

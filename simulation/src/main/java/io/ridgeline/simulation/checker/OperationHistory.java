@@ -291,7 +291,8 @@ public final class OperationHistory {
         long until = lastIndexWithout(operation, chosenIndex);
         boolean held =
                 (conflict.expected().ignoresTrimmed()
-                                || conflict.expected() instanceof Expectation.NotTrimmed)
+                                || conflict.expected() instanceof Expectation.NotTrimmed
+                                || conflict.expected() instanceof Expectation.SkippedAtMost)
                         ? LongStream.rangeClosed(attempt.publishedIndex(), until)
                                 .allMatch(index -> new QueryModel(events).holds(condition, index))
                         : conflict.expected().holdsFor(version);

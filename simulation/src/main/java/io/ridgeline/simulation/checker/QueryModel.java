@@ -87,6 +87,9 @@ public final class QueryModel {
         if (condition.expect() instanceof Expectation.NotTrimmed(long version)) {
             return !isTrimmed(condition.stream(), version, lastIndex);
         }
+        if (condition.expect() instanceof Expectation.SkippedAtMost(long count)) {
+            return chosen.skipped(lastIndex).countIn(condition.stream()) <= count;
+        }
         long last = chosen.lastVersion(condition.stream(), lastIndex);
         boolean isEmpty =
                 condition.expect().ignoresTrimmed()

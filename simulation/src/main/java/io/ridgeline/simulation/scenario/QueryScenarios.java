@@ -3,6 +3,7 @@ package io.ridgeline.simulation.scenario;
 import static io.ridgeline.simulation.scenario.ScenarioDriver.PARTITION;
 import static io.ridgeline.simulation.scenario.ScenarioDriver.require;
 
+import io.ridgeline.engine.command.AdminCommand;
 import io.ridgeline.engine.query.QueryCursor;
 import io.ridgeline.engine.request.AppendCondition;
 import io.ridgeline.engine.request.AppendResult;
@@ -102,7 +103,11 @@ final class QueryScenarios {
                 scenario(
                         "X8: a writer has cached a trimmed event",
                         QueryScenarios::cachedAndTrimmed,
-                        "CONDITIONS_SEE_TRIMS"));
+                        "CONDITIONS_SEE_TRIMS"),
+                scenario(
+                        "S4: a writer has cached a skipped event",
+                        QueryScenarios::cachedAndSkipped,
+                        "CONDITIONS_SEE_SKIPS"));
     }
 
     private static Scenario scenario(
@@ -346,6 +351,25 @@ final class QueryScenarios {
         expect(AppendResult.VersionConflict.class, node, event(whole));
         write(node, event(new StreamCondition(STREAM, new Expectation.NotTrimmed(1))));
         requireEverywhere(2);
+    }
+
+    private void cachedAndSkipped() {
+        SimNode coordinator = driver.startUpgraded();
+        SimNode node = driver.otherThan(coordinator);
+        AppendCondition none = new StreamCondition(STREAM, new Expectation.SkippedAtMost(0));
+        write(node, event(none));
+        // The partition begins with an event of another stream.
+        skip(coordinator, 0);
+        write(node, event(none));
+        skip(coordinator, 1);
+        expect(AppendResult.VersionConflict.class, node, event(none));
+        write(node, event(new StreamCondition(STREAM, new Expectation.SkippedAtMost(1))));
+    }
+
+    private void skip(SimNode coordinator, long sequence) {
+        driver.command(
+                coordinator, reply -> new AdminCommand.SkipEvent(PARTITION, sequence, "", reply));
+        driver.run(1);
     }
 
     private Operation newTombstone() {

@@ -6,6 +6,7 @@ import static io.ridgeline.api.v1.AppendRequest.ERASURE_NOTICES_FIELD_NUMBER;
 import static io.ridgeline.api.v1.AppendRequest.EVENTS_FIELD_NUMBER;
 import static io.ridgeline.api.v1.AppendRequest.FIRST_VERSION_FIELD_NUMBER;
 import static io.ridgeline.api.v1.AppendRequest.PARTITION_KEY_FIELD_NUMBER;
+import static io.ridgeline.api.v1.AppendRequest.SKIPPED_EVENTS_FIELD_NUMBER;
 import static io.ridgeline.api.v1.AppendRequest.TIMEOUT_MILLIS_FIELD_NUMBER;
 import static io.ridgeline.api.v1.AppendRequest.TRACEPARENT_FIELD_NUMBER;
 import static io.ridgeline.api.v1.AppendRequest.TRACESTATE_FIELD_NUMBER;
@@ -146,6 +147,7 @@ public final class AppendRequestParser {
         long afterOrdinal = 0;
         Long erasureNotices = null;
         Long firstVersion = null;
+        Long skippedEvents = null;
         for (int field = in.field(); field != 0; field = in.field()) {
             switch (field) {
                 case PARTITION_KEY_FIELD_NUMBER -> partitionKey = names.partitionKey();
@@ -173,6 +175,7 @@ public final class AppendRequestParser {
                 case AFTER_ORDINAL_FIELD_NUMBER -> afterOrdinal = in.number();
                 case ERASURE_NOTICES_FIELD_NUMBER -> erasureNotices = in.number();
                 case FIRST_VERSION_FIELD_NUMBER -> firstVersion = in.number();
+                case SKIPPED_EVENTS_FIELD_NUMBER -> skippedEvents = in.number();
                 default -> in.skip();
             }
         }
@@ -187,6 +190,10 @@ public final class AppendRequestParser {
         if (firstVersion != null && !read.isEmpty() && !areParts) {
             conditions = conditions == null ? new ConditionParser(in, names) : conditions;
             conditions.expectNotTrimmed(streamOfState(read), firstVersion);
+        }
+        if (skippedEvents != null && !read.isEmpty() && !areParts) {
+            conditions = conditions == null ? new ConditionParser(in, names) : conditions;
+            conditions.expectSkippedAtMost(streamOfState(read), skippedEvents);
         }
         Transaction transaction =
                 trim == null

@@ -107,6 +107,14 @@ final class ConditionParser {
         expectations.add(new StreamExpectation(stream, new Expectation.NotTrimmed(version)));
     }
 
+    /// Adds the condition that a stream has no more than a number of skipped events.
+    void expectSkippedAtMost(String stream, long count) {
+        if (count < 0) {
+            throw invalid("skipped_events", "above 2^63");
+        }
+        expectations.add(new StreamExpectation(stream, new Expectation.SkippedAtMost(count)));
+    }
+
     /// {@return all conditions, the cheap ones first}
     List<AppendCondition> conditions(String partitionKey) {
         if (keyHashes.stream().anyMatch(hash -> hash != KeyHashes.of(partitionKey))) {
