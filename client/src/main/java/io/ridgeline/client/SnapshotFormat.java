@@ -84,7 +84,8 @@ record SnapshotFormat<S>(
         if (snapshot.isSkipped()
                 || !name.equals(fields.get(FORMAT))
                 // Release 0.4.0 does not name the last event.
-                || lastId == null || !StateDescription.of(initial).digest().equals(fields.get(INITIAL_STATE))
+                || lastId == null
+                || !StateDescription.of(initial).digest().equals(fields.get(INITIAL_STATE))
                 || (codec instanceof ShapedCodec<S> shaped
                         && !shaped.shape().equals(fields.get(SHAPE)))
                 || !types.stream()

@@ -96,7 +96,10 @@ final class StateDescription {
         } else if (open.containsKey(value)) {
             lines.add(new Line(path, "parent " + open.get(value)));
         } else if (open.size() == DEPTH_MAX) {
-            throw new IllegalStateException("the state has more than " + DEPTH_MAX + " levels of objects; keep long chains in a java.util.List");
+            throw new IllegalStateException(
+                    "the state has more than "
+                            + DEPTH_MAX
+                            + " levels of objects; keep long chains in a java.util.List");
         } else {
             open.put(value, open.size());
             addObject(path, value);

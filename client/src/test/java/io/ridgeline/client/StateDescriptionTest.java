@@ -16,12 +16,14 @@ class StateDescriptionTest {
 
     @Test
     void aCopyMayGainAnOrderButNotLoseOne() {
-        StateDescription ordered = StateDescription.of(new Link(new LinkedHashSet<>(List.of(1, 2))));
+        StateDescription ordered =
+                StateDescription.of(new Link(new LinkedHashSet<>(List.of(1, 2))));
         StateDescription unordered = StateDescription.of(new Link(new HashSet<>(List.of(1, 2))));
 
         assertThat(unordered.lossIn(ordered)).isEmpty();
         assertThat(ordered.lossIn(unordered)).contains("state.next");
-        assertThat(StateDescription.of(new Link(Set.of(2, 1))).digest()).isEqualTo(unordered.digest());
+        assertThat(StateDescription.of(new Link(Set.of(2, 1))).digest())
+                .isEqualTo(unordered.digest());
     }
 
     @Test
@@ -35,6 +37,7 @@ class StateDescriptionTest {
         Link head = chain;
 
         assertThat(StateDescription.of(cycle).lossIn(StateDescription.of(cycle))).isEmpty();
-        assertThatThrownBy(() -> StateDescription.of(head)).hasMessageContaining("more than 200 levels");
+        assertThatThrownBy(() -> StateDescription.of(head))
+                .hasMessageContaining("more than 200 levels");
     }
 }

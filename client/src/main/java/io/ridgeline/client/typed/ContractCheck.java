@@ -45,7 +45,10 @@ record ContractCheck(RecordCodec<?> codec, List<ContractEntry> recorded) {
             boolean isSameSchema = entry.schema() == schema;
             if (steps != null && entry.schema() < schema) {
                 for (JsonElement other : entry.samplesOfConstants()) {
-                    codec.json().read(steps.upcast(entry.type(), entry.schema(), bytesOf(other)), type.record());
+                    codec.json()
+                            .read(
+                                    steps.upcast(entry.type(), entry.schema(), bytesOf(other)),
+                                    type.record());
                 }
             }
             return reading.misfit()
@@ -53,7 +56,8 @@ record ContractCheck(RecordCodec<?> codec, List<ContractEntry> recorded) {
                     .or(() ->
                             isSameSchema ? changedValue(entry, reading.value()) : Optional.empty())
                     .or(() -> isSameSchema ? changedConstant(entry, type) : Optional.empty())
-                    .or(() -> newTag(entry, type, reading.value())).or(() -> renamedTagValue(entry, type));
+                    .or(() -> newTag(entry, type, reading.value()))
+                    .or(() -> renamedTagValue(entry, type));
         } catch (RuntimeException e) {
             return Optional.of(
                     "its sample cannot be read: %s. Undo the change, or raise the schema and add an upcaster"
@@ -123,8 +127,7 @@ record ContractCheck(RecordCodec<?> codec, List<ContractEntry> recorded) {
             if (!(codec.json().read(bytesOf(form), type) instanceof Enum<?> read)) {
                 return false;
             }
-            boolean isGone =
-                    !namesOf(type).contains(name);
+            boolean isGone = !namesOf(type).contains(name);
             return read.name().equals(name)
                     || (isGone
                             && (!oldNames.contains(read.name())
@@ -140,11 +143,15 @@ record ContractCheck(RecordCodec<?> codec, List<ContractEntry> recorded) {
         for (RecordType.TagSource source : type.tagged()) {
             for (Map.Entry<String, Class<?>> each : enums.entrySet()) {
                 if (each.getKey().split("[.\\[]", 2)[0].equals(source.component())) {
-                    Set<String> gone = new TreeSet<>(entry.constants().getOrDefault(each.getKey(), new TreeMap<>()).keySet());
+                    Set<String> gone =
+                            new TreeSet<>(
+                                    entry.constants()
+                                            .getOrDefault(each.getKey(), new TreeMap<>())
+                                            .keySet());
                     gone.removeAll(namesOf(each.getValue()));
                     if (!gone.isEmpty()) {
                         return Optional.of(
-                                "stored events have the tag %s with the values %s, which are no constants any more, so queries would overlook them. Keep these constants"
+                                "stored events have the tag %s with the values %s, which are no longer constants, so queries would overlook them. Keep these constants"
                                         .formatted(source.key(), gone));
                     }
                 }

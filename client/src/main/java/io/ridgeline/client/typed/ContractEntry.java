@@ -1,7 +1,5 @@
 package io.ridgeline.client.typed;
 
-import java.util.Collection;
-import java.util.Arrays;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
@@ -13,6 +11,8 @@ import java.lang.reflect.Modifier;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
 import java.util.Date;
 import java.util.List;
 import java.util.Map;
@@ -122,7 +122,8 @@ record ContractEntry(
     }
 
     private static boolean isSubtype(Class<?> type) {
-        return Arrays.stream(type.getInterfaces()).anyMatch(Class::isSealed) || type.getSuperclass().isSealed();
+        return Arrays.stream(type.getInterfaces()).anyMatch(Class::isSealed)
+                || type.getSuperclass().isSealed();
     }
 
     @SuppressWarnings("JavaUtilDate") // Applications have them.
@@ -142,7 +143,8 @@ record ContractEntry(
                 && schema == other.schema
                 && components.equals(other.components)
                 && tagKeys().equals(other.tagKeys())
-                && constants.equals(other.constants) && values.keySet().equals(other.values.keySet())
+                && constants.equals(other.constants)
+                && values.keySet().equals(other.values.keySet())
                 && skeletonOf(sample).equals(skeletonOf(other.sample));
     }
 
@@ -166,16 +168,20 @@ record ContractEntry(
     /// {@return copies of the sample in which each constant of each enum occurs}
     List<JsonElement> samplesOfConstants() {
         return constants.values().stream()
-                .flatMap(forms -> forms.values().stream().map(form -> replacing(sample, forms.values(), form)))
+                .flatMap(forms ->
+                        forms.values().stream()
+                                .map(form -> replacing(sample, forms.values(), form)))
                 .toList();
     }
 
-    private static JsonElement replacing(JsonElement json, Collection<JsonElement> forms, JsonElement form) {
+    private static JsonElement replacing(
+            JsonElement json, Collection<JsonElement> forms, JsonElement form) {
         if (forms.contains(json)) {
             return form;
         } else if (json instanceof JsonObject object) {
             JsonObject members = new JsonObject();
-            object.asMap().forEach((name, value) -> members.add(name, replacing(value, forms, form)));
+            object.asMap()
+                    .forEach((name, value) -> members.add(name, replacing(value, forms, form)));
             return members;
         } else if (json instanceof JsonArray array) {
             JsonArray elements = new JsonArray();

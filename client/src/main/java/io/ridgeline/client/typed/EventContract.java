@@ -135,7 +135,9 @@ public final class EventContract<E> {
         List<E> events = samples.stream().filter(type.record()::isInstance).toList();
         try {
             return events.isEmpty()
-                    ? IntStream.range(0, new Shape(type.record()).variants()).mapToObj(variant -> generate(codec, type, variant)).toList()
+                    ? IntStream.range(0, new Shape(type.record()).variants())
+                            .mapToObj(variant -> generate(codec, type, variant))
+                            .toList()
                     : events.stream().map(event -> ContractEntry.of(codec, event)).toList();
         } catch (IllegalArgumentException | EventMappingException e) {
             throw new AssertionError(
@@ -147,9 +149,11 @@ public final class EventContract<E> {
 
     private ContractEntry generate(RecordCodec<E> codec, RecordType type, int variant) {
         try {
-            return ContractEntry.of(codec, types.root().cast(Samples.of(type.record(), variant, false)));
+            return ContractEntry.of(
+                    codec, types.root().cast(Samples.of(type.record(), variant, false)));
         } catch (IllegalArgumentException | EventMappingException e) {
-            return ContractEntry.of(codec, types.root().cast(Samples.of(type.record(), variant, true)));
+            return ContractEntry.of(
+                    codec, types.root().cast(Samples.of(type.record(), variant, true)));
         }
     }
 

@@ -1,6 +1,5 @@
 package io.ridgeline.client.typed;
 
-import com.fasterxml.jackson.databind.deser.BeanDeserializerBase;
 import com.fasterxml.jackson.annotation.JsonAnySetter;
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
@@ -14,6 +13,7 @@ import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.KeyDeserializer;
+import com.fasterxml.jackson.databind.deser.BeanDeserializerBase;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerBuilder;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerModifier;
 import com.fasterxml.jackson.databind.deser.DeserializationProblemHandler;
@@ -179,10 +179,15 @@ final class Jackson2Checks extends BeanDeserializerModifier {
             var parent = parser.getParsingContext().pathAsPointer().head();
             if (known != null && parent != null) {
                 boolean hasOnlySetters =
-                        reader instanceof BeanDeserializerBase beans && !beans.getValueInstantiator().canCreateFromObjectWith();
+                        reader instanceof BeanDeserializerBase beans
+                                && !beans.getValueInstantiator().canCreateFromObjectWith();
                 List<String> names =
-                        known.stream().map(String::valueOf).filter(it -> hasOnlySetters || RecordReading.isSameName(it, name)).toList();
-                MissingProperties.report(new Gap(parent.toString(), reader.handledType(), names, hasOnlySetters));
+                        known.stream()
+                                .map(String::valueOf)
+                                .filter(it -> hasOnlySetters || RecordReading.isSameName(it, name))
+                                .toList();
+                MissingProperties.report(
+                        new Gap(parent.toString(), reader.handledType(), names, hasOnlySetters));
             }
             return false;
         }

@@ -1,6 +1,5 @@
 package io.ridgeline.client.typed;
 
-import tools.jackson.databind.deser.bean.BeanDeserializerBase;
 import com.fasterxml.jackson.annotation.JsonAnySetter;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.ridgeline.client.typed.MissingProperties.Gap;
@@ -22,6 +21,7 @@ import tools.jackson.databind.deser.DeserializationProblemHandler;
 import tools.jackson.databind.deser.SettableBeanProperty;
 import tools.jackson.databind.deser.ValueDeserializerModifier;
 import tools.jackson.databind.deser.ValueInstantiator;
+import tools.jackson.databind.deser.bean.BeanDeserializerBase;
 import tools.jackson.databind.deser.bean.PropertyValueBuffer;
 import tools.jackson.databind.deser.std.DelegatingDeserializer;
 import tools.jackson.databind.ext.jdk8.OptionalDoubleDeserializer;
@@ -179,10 +179,15 @@ final class Jackson3Checks extends ValueDeserializerModifier {
             var parent = parser.streamReadContext().pathAsPointer().head();
             if (known != null && parent != null) {
                 boolean hasOnlySetters =
-                        reader instanceof BeanDeserializerBase beans && !beans.getValueInstantiator().canCreateFromObjectWith();
+                        reader instanceof BeanDeserializerBase beans
+                                && !beans.getValueInstantiator().canCreateFromObjectWith();
                 List<String> names =
-                        known.stream().map(String::valueOf).filter(it -> hasOnlySetters || RecordReading.isSameName(it, name)).toList();
-                MissingProperties.report(new Gap(parent.toString(), reader.handledType(), names, hasOnlySetters));
+                        known.stream()
+                                .map(String::valueOf)
+                                .filter(it -> hasOnlySetters || RecordReading.isSameName(it, name))
+                                .toList();
+                MissingProperties.report(
+                        new Gap(parent.toString(), reader.handledType(), names, hasOnlySetters));
             }
             return false;
         }

@@ -1,11 +1,11 @@
 package io.ridgeline.client.typed;
 
-import com.fasterxml.jackson.annotation.JsonIncludeProperties;
-import com.fasterxml.jackson.annotation.JsonIgnoreType;
-import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonIgnoreType;
+import com.fasterxml.jackson.annotation.JsonIncludeProperties;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.ridgeline.client.internal.Libraries;
 import io.ridgeline.client.internal.ValueFields;
 import java.lang.reflect.AnnotatedElement;
@@ -49,13 +49,15 @@ final class JacksonAnnotations {
     /// Loaded only if the annotations are there.
     private static final class Loaded {
         static boolean selectsProperties(Field field) {
-            return field.isAnnotationPresent(JsonIgnoreProperties.class) || field.isAnnotationPresent(JsonIncludeProperties.class);
+            return field.isAnnotationPresent(JsonIgnoreProperties.class)
+                    || field.isAnnotationPresent(JsonIncludeProperties.class);
         }
 
         static boolean ignores(AnnotatedElement owner, String property) {
             JsonIncludeProperties included = owner.getAnnotation(JsonIncludeProperties.class);
             JsonIgnoreProperties ignored = owner.getAnnotation(JsonIgnoreProperties.class);
-            return (ignored != null && List.of(ignored.value()).contains(property)) || (included != null && !List.of(included.value()).contains(property));
+            return (ignored != null && List.of(ignored.value()).contains(property))
+                    || (included != null && !List.of(included.value()).contains(property));
         }
 
         static List<String> aliasesOf(Class<?> owner, String property) {
@@ -81,7 +83,9 @@ final class JacksonAnnotations {
             JsonProperty property = field.getAnnotation(JsonProperty.class);
             return field.isAnnotationPresent(JsonIgnore.class)
                     || field.getType().isAnnotationPresent(JsonIgnoreType.class)
-                    || (property != null && (property.access() == JsonProperty.Access.WRITE_ONLY || property.access() == JsonProperty.Access.READ_ONLY))
+                    || (property != null
+                            && (property.access() == JsonProperty.Access.WRITE_ONLY
+                                    || property.access() == JsonProperty.Access.READ_ONLY))
                     || ignores(owner, field.getName())
                     || Arrays.stream(owner.getDeclaredMethods())
                             .filter(method -> method.isAnnotationPresent(JsonIgnore.class))

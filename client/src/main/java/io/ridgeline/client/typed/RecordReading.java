@@ -63,7 +63,8 @@ final class RecordReading {
     /// {@return whether the application has said that a field is not to be stored}
     boolean isIgnored(Field field) {
         return JacksonAnnotations.isIgnored(field)
-                || missing.ignoredOf(field.getDeclaringClass()).stream().anyMatch(name -> isSameName(name, field.getName()));
+                || missing.ignoredOf(field.getDeclaringClass()).stream()
+                        .anyMatch(name -> isSameName(name, field.getName()));
     }
 
     /// {@return whether a component is null, 0 or false}
@@ -93,7 +94,9 @@ final class RecordReading {
         JsonObject object = JsonTrees.objectAt(stored(), gap.pointer());
         return gap.names().stream()
                 .filter(name -> !object.has(name))
-                .filter(name -> JacksonAnnotations.aliasesOf(gap.owner(), name).stream().noneMatch(object::has))
+                .filter(name ->
+                        JacksonAnnotations.aliasesOf(gap.owner(), name).stream()
+                                .noneMatch(object::has))
                 .toList();
     }
 
@@ -116,12 +119,14 @@ final class RecordReading {
         return Optional.empty();
     }
 
-    /// A mapper that leaves out nulls also writes such objects for a record with a further component.
+    /// A mapper that leaves out nulls also writes such objects for a record with a further
+    /// component.
     private boolean isForeign(Gap gap) {
         return gap.isAll()
                 && missingIn(gap).size() == gap.names().size()
                 && !unknownIn(gap).isEmpty()
-                && gap.names().stream().anyMatch(JsonTrees.objectAt(rewritten(), gap.pointer())::has);
+                && gap.names().stream()
+                        .anyMatch(JsonTrees.objectAt(rewritten(), gap.pointer())::has);
     }
 
     /// {@return a description of an object that has both lost and gained properties, if any}

@@ -69,7 +69,11 @@ record RecordType(
             for (RecordComponent component : record.getRecordComponents()) {
                 EventTag tag = component.getAnnotation(EventTag.class);
                 if (tag != null) {
-                    sources.add(new TagSource(tag.value(), component.getName(), event -> valueOf(component, event)));
+                    sources.add(
+                            new TagSource(
+                                    tag.value(),
+                                    component.getName(),
+                                    event -> valueOf(component, event)));
                 }
             }
         }
@@ -78,7 +82,10 @@ record RecordType(
                 EventTag tag = field.getAnnotation(EventTag.class);
                 if (tag != null) {
                     sources.add(
-                            new TagSource(tag.value(), field.getName(), event -> ValueFields.valueOf(field, event)));
+                            new TagSource(
+                                    tag.value(),
+                                    field.getName(),
+                                    event -> ValueFields.valueOf(field, event)));
                 }
             }
         }

@@ -1,7 +1,5 @@
 package io.ridgeline.client.typed;
 
-import java.time.ZonedDateTime;
-import java.util.function.Predicate;
 import com.google.gson.JsonElement;
 import io.ridgeline.client.internal.ValueFields;
 import java.lang.reflect.Array;
@@ -10,6 +8,7 @@ import java.lang.reflect.Modifier;
 import java.math.BigDecimal;
 import java.net.URL;
 import java.nio.charset.StandardCharsets;
+import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -27,6 +26,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -45,7 +45,7 @@ final class RoundTrip {
     /// {@return the first difference; empty if there is none} It names no values, since it may end
     /// up in a log.
     static Optional<String> lossOf(Object event, RecordReading copy) {
- return Optional.ofNullable(new RoundTrip(copy::isIgnored).compare(event, copy.value()))
+        return Optional.ofNullable(new RoundTrip(copy::isIgnored).compare(event, copy.value()))
                 .map(loss -> loss.startsWith(".") ? loss.substring(1) : "it" + loss);
     }
 
@@ -97,8 +97,15 @@ final class RoundTrip {
                 Object component = ValueFields.valueOf(field, value);
                 Object copied = ValueFields.valueOf(field, copy);
                 String loss = compare(component, copied);
-                if (loss != null && component != null && copied != null && JacksonAnnotations.ignoresParts(field)) {
-                    loss = new RoundTrip(isIgnored.or(part -> JacksonAnnotations.ignoresPart(field, part))).compare(component, copied);
+                if (loss != null
+                        && component != null
+                        && copied != null
+                        && JacksonAnnotations.ignoresParts(field)) {
+                    loss =
+                            new RoundTrip(
+                                            isIgnored.or(part ->
+                                                    JacksonAnnotations.ignoresPart(field, part)))
+                                    .compare(component, copied);
                 }
                 if (loss != null && !isLeftOut(field)) {
                     return "." + field.getName() + loss;
@@ -131,7 +138,8 @@ final class RoundTrip {
             return time.getTimeInMillis() == other.getTimeInMillis();
         } else if (value instanceof ZonedDateTime time && copy instanceof ZonedDateTime other) {
             // UTC and Z are the same zone.
-            return time.isEqual(other) && time.getZone().normalized().equals(other.getZone().normalized());
+            return time.isEqual(other)
+                    && time.getZone().normalized().equals(other.getZone().normalized());
         } else if (value instanceof Throwable) {
             return value.toString().equals(copy.toString());
         }
@@ -232,10 +240,12 @@ final class RoundTrip {
 
     /// A mapper can be told to leave out empty values, and to fill them in.
     private static boolean isEmpty(Object value) {
-        List<Field> fields = value.getClass().isRecord() ? ValueFields.of(value.getClass()) : List.of();
+        List<Field> fields =
+                value.getClass().isRecord() ? ValueFields.of(value.getClass()) : List.of();
         if (!fields.isEmpty()) {
             // A null with @JsonUnwrapped.
-            return fields.stream().allMatch(field -> RecordReading.isDefault(ValueFields.valueOf(field, value)));
+            return fields.stream()
+                    .allMatch(field -> RecordReading.isDefault(ValueFields.valueOf(field, value)));
         }
         return RecordReading.isDefault(value)
                 || value.equals("")

@@ -1,6 +1,5 @@
 package io.ridgeline.client.typed;
 
-import java.util.Collections;
 import io.ridgeline.client.internal.ValueFields;
 import java.lang.reflect.Array;
 import java.lang.reflect.Constructor;
@@ -15,6 +14,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -46,8 +46,8 @@ final class Samples {
     /// {@return a sample}
     ///
     /// @param variant selects the subtypes of sealed components; below [Shape#variants]
-    /// @param isModest false for values that reveal a narrower type, which a constructor or a format
-    ///   may refuse
+    /// @param isModest false for values that reveal a narrower type, which a constructor or a
+    ///   format may refuse
     /// @throws IllegalArgumentException if the record cannot be built
     static Object of(Class<?> record, int variant, boolean isModest) {
         return new Samples(variant, isModest).instanceOf(record, Map.of());
@@ -100,7 +100,9 @@ final class Samples {
                                     new TreeSet<>(),
                                     new ArrayDeque<>()));
             // A list has its element twice, which reveals a change to a set.
-            Optional.ofNullable(valueOf(first, name, bound)).ifPresent(element -> elements.addAll(Collections.nCopies(isModest ? 1 : 2, element)));
+            Optional.ofNullable(valueOf(first, name, bound))
+                    .ifPresent(element ->
+                            elements.addAll(Collections.nCopies(isModest ? 1 : 2, element)));
             return elements;
         } else if (ValueFields.isOfJdk(type) && Map.class.isAssignableFrom(type)) {
             Map<Object, Object> entries =

@@ -215,9 +215,16 @@ class EventContractTest {
                 .forEach(release -> record(EventContract.of(release)));
     }
 
-    enum Tier { GOLD, SILVER }
+    enum Tier {
+        GOLD,
+        SILVER
+    }
 
-    enum RenamedTier { @JsonAlias("GOLD") PREMIUM, SILVER }
+    enum RenamedTier {
+        @JsonAlias("GOLD")
+        PREMIUM,
+        SILVER
+    }
 
     @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME)
     @JsonSubTypes({@JsonSubTypes.Type(Amex.class), @JsonSubTypes.Type(Visa.class)})
@@ -235,7 +242,12 @@ class EventContractTest {
 
     record InCash() implements Payment {}
 
-    record Ranked(@EventTag("tier") Tier tier, List<String> notes, Instant at, long points, Payment payment) {}
+    record Ranked(
+            @EventTag("tier") Tier tier,
+            List<String> notes,
+            Instant at,
+            long points,
+            Payment payment) {}
 
     @EventType("Ranked")
     record OtherTier(@EventTag("tier") RenamedTier tier) {}
@@ -249,7 +261,9 @@ class EventContractTest {
     @EventType("Ranked")
     record Fractional(double points) {}
 
-    enum FewerTiers { SILVER }
+    enum FewerTiers {
+        SILVER
+    }
 
     @EventType(value = "Ranked", schema = 2)
     record Upcast(FewerTiers tier) {}
@@ -258,13 +272,21 @@ class EventContractTest {
     void changesThatAffectOnlySomeValuesFail() throws IOException {
         record(EventContract.of(Ranked.class));
 
-        assertThat(file()).content().contains("\"@type\": \"Amex\"", "\"@type\": \"Visa\"", "\"@type\": \"InCash\"");
+        assertThat(file())
+                .content()
+                .contains("\"@type\": \"Amex\"", "\"@type\": \"Visa\"", "\"@type\": \"InCash\"");
         assertRefused(EventContract.of(OtherTier.class), "the tag tier with the values [GOLD]");
         assertRefused(EventContract.of(DistinctNotes.class), "notes.size() was stored as 2");
         assertRefused(EventContract.of(Millis.class), "Ranked, schema 1");
         assertRefused(EventContract.of(Fractional.class), "would be read as");
         assertRefused(
-                EventContract.of(EventTypes.of(Upcast.class).upcasting(Upcasters.builder().target("Ranked", 2).step("Ranked", 1, UnaryOperator.identity()).build())),
+                EventContract.of(
+                        EventTypes.of(Upcast.class)
+                                .upcasting(
+                                        Upcasters.builder()
+                                                .target("Ranked", 2)
+                                                .step("Ranked", 1, UnaryOperator.identity())
+                                                .build())),
                 "GOLD");
     }
 

@@ -1,12 +1,12 @@
 package io.ridgeline.client.typed;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.google.gson.Gson;
 import io.ridgeline.client.EventData;
@@ -124,7 +124,9 @@ class ReadingTest {
         assertThatThrownBy(() ->
                         events.read(Added.class, json("{'item':'tea','prices':[{'amount':5}]}")))
                 .hasMessageContaining("has [amount] in /prices/0");
-        assertThatThrownBy(() -> events.read(Placed.class, json("{'id':'1','card':{'number':'1'}}"))).hasMessageContaining("has [number] in /card");
+        assertThatThrownBy(
+                        () -> events.read(Placed.class, json("{'id':'1','card':{'number':'1'}}")))
+                .hasMessageContaining("has [number] in /card");
     }
 
     @JsonTypeInfo(use = JsonTypeInfo.Id.NAME)

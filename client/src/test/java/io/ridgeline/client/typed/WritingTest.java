@@ -1,18 +1,18 @@
 package io.ridgeline.client.typed;
 
-import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import com.fasterxml.jackson.annotation.Nulls;
-import com.fasterxml.jackson.annotation.JsonSetter;
-import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
-import com.fasterxml.jackson.annotation.JsonProperty;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import io.ridgeline.client.RecordedEvent;
@@ -319,17 +319,32 @@ class WritingTest {
     @ParameterizedTest
     @MethodSource(DEFAULTS)
     void whatTheApplicationLeavesOutOnPurposeIsNoLoss(Conversions events) {
-        OnPurpose event = new OnPurpose("s", new Credentials("ann", "p"), List.of(), null, null, ZonedDateTime.parse("2027-03-01T00:30Z[UTC]"));
+        OnPurpose event =
+                new OnPurpose(
+                        "s",
+                        new Credentials("ann", "p"),
+                        List.of(),
+                        null,
+                        null,
+                        ZonedDateTime.parse("2027-03-01T00:30Z[UTC]"));
 
-        assertThat(events.write(OnPurpose.class, event).dataText()).contains("ann").doesNotContain("secret", "password", "notes");
+        assertThat(events.write(OnPurpose.class, event).dataText())
+                .contains("ann")
+                .doesNotContain("secret", "password", "notes");
     }
 
     @Test
     void aMixInCanLeaveOutAComponent() {
-        for (JsonMapping json : List.of(
-                new Jackson2Mapping(new ObjectMapper().addMixIn(Hidden.class, HiddenMixIn.class)),
-                new Jackson3Mapping(JsonMapper.builder().addMixIn(Hidden.class, HiddenMixIn.class).build()))) {
-            assertThat(new Conversions(json).write(Hidden.class, new Hidden("a", "b")).dataText()).isEqualTo("{\"shown\":\"a\"}");
+        for (JsonMapping json :
+                List.of(
+                        new Jackson2Mapping(
+                                new ObjectMapper().addMixIn(Hidden.class, HiddenMixIn.class)),
+                        new Jackson3Mapping(
+                                JsonMapper.builder()
+                                        .addMixIn(Hidden.class, HiddenMixIn.class)
+                                        .build()))) {
+            assertThat(new Conversions(json).write(Hidden.class, new Hidden("a", "b")).dataText())
+                    .isEqualTo("{\"shown\":\"a\"}");
         }
     }
 

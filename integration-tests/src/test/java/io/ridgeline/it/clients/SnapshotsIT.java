@@ -331,7 +331,13 @@ class SnapshotsIT {
     void aSnapshotOfAnotherInitialStateIsNotUsed() {
         write("a-12", "", "123");
 
-        assertThat(writer.aggregates("0", (text, event) -> text + event.dataText()).snapshots("1", TEXT).build().load("a-12").state()).isEqualTo("0123");
+        assertThat(
+                        writer.aggregates("0", (text, event) -> text + event.dataText())
+                                .snapshots("1", TEXT)
+                                .build()
+                                .load("a-12")
+                                .state())
+                .isEqualTo("0123");
     }
 
     @Test
