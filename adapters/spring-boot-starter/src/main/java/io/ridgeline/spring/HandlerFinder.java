@@ -13,6 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
 import org.springframework.aop.scope.ScopedProxyUtils;
@@ -34,6 +35,10 @@ final class HandlerFinder implements BeanPostProcessor {
             new ConcurrentHashMap<>();
     private final Queue<BeanHandler> ofInstances = new ConcurrentLinkedQueue<>();
     private final Queue<BeanHandler> handled = new ConcurrentLinkedQueue<>();
+
+    /// The objects behind the beans with handlers and behind their proxies, by the bean's name.
+    private final Map<String, Object> targets = new ConcurrentHashMap<>();
+
     private volatile boolean isFinished;
 
     HandlerFinder(ConfigurableListableBeanFactory beans) {
@@ -54,6 +59,7 @@ final class HandlerFinder implements BeanPostProcessor {
                 handlersOf(
                         bean instanceof FactoryBean<?> ? factoryOf(reference) : reference,
                         AopProxyUtils.ultimateTargetClass(bean))) {
+            noteTarget(found.beanName(), bean);
             if (!isFinished) {
                 ofInstances.add(found);
             } else if (isNew(found)) {
@@ -61,6 +67,17 @@ final class HandlerFinder implements BeanPostProcessor {
             }
         }
         return bean;
+    }
+
+    private void noteTarget(String name, Object bean) {
+        if (!(bean instanceof Advised)) {
+            targets.put(name, bean);
+            return;
+        }
+        Object target = AopProxyUtils.getSingletonTarget(bean);
+        if (target != null) {
+            noteTarget(name, target);
+        }
     }
 
     /// Passes on each handler once. Later instances must not have further ones.
@@ -86,11 +103,21 @@ final class HandlerFinder implements BeanPostProcessor {
     ///
     /// @throws IllegalArgumentException if an instance contradicts the class in its definition
     private boolean isNew(BeanHandler found) {
-        List<BeanHandler> same = handled.stream().filter(found::isSameMethodAs).toList();
+        List<BeanHandler> same =
+                handled.stream()
+                        .filter(it -> found.isSameMethodAs(it) && !haveOwnTargets(found, it))
+                        .toList();
         if (!same.isEmpty() && same.stream().noneMatch(it -> it.group().equals(found.group()))) {
             throw hiddenClass(found);
         }
         return same.isEmpty();
+    }
+
+    @SuppressWarnings("ReferenceEquality")
+    private boolean haveOwnTargets(BeanHandler one, BeanHandler other) {
+        Object own = targets.get(one.beanName());
+        Object others = targets.get(other.beanName());
+        return own != null && others != null && own != others;
     }
 
     private static IllegalArgumentException hiddenClass(BeanHandler found) {

@@ -4,6 +4,7 @@ import io.ridgeline.adapter.GroupHealth;
 import io.ridgeline.adapter.GroupMembers;
 import io.ridgeline.adapter.HealthReport;
 import io.ridgeline.client.RidgelineClient;
+import java.time.Duration;
 import java.util.Map;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -26,6 +27,9 @@ import org.springframework.context.annotation.Fallback;
 @ConditionalOnClass(HealthIndicator.class)
 @ConditionalOnBean(RidgelineClient.class)
 public final class RidgelineHealthAutoConfiguration {
+    /// Kubernetes gives a probe one second by default.
+    private static final Duration GROUPS_WAIT_MAX = Duration.ofMillis(500);
+
     /// A fallback, so that the injection of a single indicator by type gets the other one.
     @Bean
     @Fallback
@@ -33,15 +37,17 @@ public final class RidgelineHealthAutoConfiguration {
     @ConditionalOnProperty(name = "management.health.ridgeline.enabled", matchIfMissing = true)
     @ConditionalOnMissingBean(name = "ridgelineGroupsHealthIndicator")
     HealthIndicator ridgelineGroupsHealthIndicator(ObjectProvider<RidgelineClient> clients) {
-        return () -> {
-            HealthReport report =
-                    clients.stream()
-                            .map(GroupHealth::of)
-                            .reduce(new HealthReport(true, Map.of()), HealthReport::and);
-            return (report.up() ? Health.up() : Health.status("DEGRADED"))
-                    .withDetails(report.details())
-                    .build();
-        };
+        return new BoundedHealthIndicator(() -> healthOfGroups(clients), GROUPS_WAIT_MAX);
+    }
+
+    private static Health healthOfGroups(ObjectProvider<RidgelineClient> clients) {
+        HealthReport report =
+                clients.stream()
+                        .map(GroupHealth::of)
+                        .reduce(new HealthReport(true, Map.of()), HealthReport::and);
+        return (report.up() ? Health.up() : Health.status("DEGRADED"))
+                .withDetails(report.details())
+                .build();
     }
 
     @Bean

@@ -274,6 +274,13 @@ final class ConventionBeans {
         }
     }
 
+    static class TwoBeanMethods extends BeanMethod {
+        @Bean
+        Object secondHandler() {
+            return new Plain();
+        }
+    }
+
     static class OwnProxy {
         @Bean
         Object handler() {

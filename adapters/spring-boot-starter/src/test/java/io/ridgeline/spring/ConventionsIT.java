@@ -48,6 +48,7 @@ import io.ridgeline.spring.ConventionBeans.ScopedByInterface;
 import io.ridgeline.spring.ConventionBeans.Specific;
 import io.ridgeline.spring.ConventionBeans.TargetAndProxy;
 import io.ridgeline.spring.ConventionBeans.Transactions;
+import io.ridgeline.spring.ConventionBeans.TwoBeanMethods;
 import io.ridgeline.spring.ConventionBeans.UserOfProduct;
 import io.ridgeline.spring.ConventionBeans.VagueFactory;
 import io.ridgeline.spring.ConventionBeans.WithDefault;
@@ -188,6 +189,8 @@ class ConventionsIT {
                         .handles("book-1"),
                 row("a condition that does not hold", Conditional.class).joinsNoGroup(),
                 row("a @Bean method of another type", BeanMethod.class).handles("book-1"),
+                row("two such methods of one class", TwoBeanMethods.class)
+                        .fails("give each handler a group of its own"),
                 row("a prototype of a subclass", PrototypeOfSubclass.class).handles("book-1"),
                 row("a lazy subclass with another annotation", HiddenOverride.class)
                         .fails("the definition of the bean handler hides its class"),
