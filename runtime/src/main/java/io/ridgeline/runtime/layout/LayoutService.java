@@ -204,6 +204,9 @@ public final class LayoutService {
         loops.forEach(loop -> loop.place(layout));
         if (layout.replicas() == 1) {
             survey.localStatus().ifPresent(this::saveUnreplicated);
+        } else if (savedUnreplicated != null) {
+            // A partition may leave this node now, and come back as an empty log.
+            saveUnreplicated(List.of());
         }
     }
 

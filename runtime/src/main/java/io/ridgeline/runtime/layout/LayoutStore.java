@@ -45,6 +45,12 @@ public record LayoutStore(EventStorage storage) {
         return sole;
     }
 
+    /// {@return whether [#unreplicated] tells what the logs of this storage have shown, and not
+    /// just what the founding has planned}
+    public boolean hasSavedUnreplicated() {
+        return storage.read(UNREPLICATED).isPresent();
+    }
+
     private static Set<PartitionId> onlyOn(NodeId node, ClusterLayout layout) {
         Set<PartitionId> sole = new TreeSet<>(layout.placements().keySet());
         sole.removeIf(partition -> !layout.nodesOf(partition).equals(List.of(node)));

@@ -1,6 +1,7 @@
 package io.ridgeline.runtime.node;
 
 import io.ridgeline.engine.Protocol;
+import io.ridgeline.engine.log.LostConfigurations;
 import io.ridgeline.engine.settings.ShardSettings;
 import io.ridgeline.engine.shard.Shard;
 import io.ridgeline.runtime.cluster.ClusterLayout;
@@ -46,6 +47,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.UUID;
@@ -365,8 +367,7 @@ final class NodeStartup {
         List<Partition> opened = new ArrayList<>();
         for (int bucket = 0; bucket < record.buckets(); bucket++) {
             SortedMap<PartitionId, List<NodeId>> replicas = record.replicasOfBucket(bucket);
-            LogBucket log =
-                    storage.bucket(bucket, layouts.unreplicated(record, self.node(), bucket));
+            LogBucket log = openBucket(bucket, self.node(), record, layout);
             if (log.partitions().contains(ClusterLayout.SYSTEM)) {
                 replicas.put(
                         ClusterLayout.SYSTEM,
@@ -408,6 +409,24 @@ final class NodeStartup {
             }
         }
         return table;
+    }
+
+    private LogBucket openBucket(
+            int number, NodeId self, ClusterRecord record, ClusterLayout layout) {
+        Set<PartitionId> unreplicated = layouts.unreplicated(record, self, number);
+        LogBucket bucket = storage.bucket(number, unreplicated);
+        // Without that list, an empty log may be that of a new disk.
+        if (layouts.hasSavedUnreplicated()) {
+            List<PartitionId> restored =
+                    LostConfigurations.restore(bucket, unreplicated, layout.lineage(), self);
+            if (!restored.isEmpty()) {
+                bucket.sync();
+                LOG.errorf(
+                        "the partitions %s have lost their first or last entries, and continue without them; check the disk, and see docs/operating/repair.md#damaged-data",
+                        restored);
+            }
+        }
+        return bucket;
     }
 
     private ShardLoop loop(LogBucket log, ShardSettings settings) {

@@ -22,8 +22,6 @@ final class ZeroingSteps {
         Deployment cluster = run.cluster();
         int number = run.anyNode();
         NodeFiles files = new NodeFiles(cluster.nodes().disk(number));
-        var lineage = run.client().lineage();
-        boolean hasEndedPartitions = lineage.partitions().size() > lineage.live().size();
         run.note("kill node " + number);
         cluster.endSession();
         cluster.kill(List.of(number));
@@ -43,7 +41,7 @@ final class ZeroingSteps {
                     assertThat(cluster.cli().attempt("partition", "verify", "--all"))
                             .matches(outcome -> outcome.exit() == 0));
         } else if (kind.equals(NodeFiles.SEGMENT)) {
-            loseEventsAndGoBack(run, files, file, hasEndedPartitions);
+            loseEventsAndGoBack(run, files, file);
         } else {
             zero(run, number, files, file);
             repair(run, number);
@@ -54,8 +52,7 @@ final class ZeroingSteps {
 
     /// The model cannot tell which events a range holds, so the run continues with the intact
     /// files.
-    private static void loseEventsAndGoBack(
-            Run run, NodeFiles files, Path segment, boolean hasEndedPartitions) {
+    private static void loseEventsAndGoBack(Run run, NodeFiles files, Path segment) {
         Deployment cluster = run.cluster();
         Path intact = cluster.folder().resolve("intact");
         files.copyTo(intact);
@@ -63,11 +60,7 @@ final class ZeroingSteps {
         repair(run, 1);
         cluster.nodes().launch(1);
         cluster.awaitReady(1);
-        // The manual names this limit: children that lose the record of their split stay
-        // unreadable.
-        if (!hasEndedPartitions) {
-            requireOnlyWrittenEvents(run);
-        }
+        requireOnlyWrittenEvents(run);
         run.note("put the intact files back");
         cluster.kill(List.of(1));
         files.replaceBy(intact);

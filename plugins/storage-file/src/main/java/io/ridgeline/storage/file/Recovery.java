@@ -327,6 +327,12 @@ final class Recovery implements LogScan.Visitor {
             }
         }
         rewriteTail(end, lastBatch);
+        for (Log log : bucket.logs()) {
+            // The replay of a log's first record has loaded its saved watermark again.
+            if (log.watermark().index() > log.last().index()) {
+                log.lowerWatermark();
+            }
+        }
         replaceLostEntries();
         DiskFailure.clear(disk, folder.path());
         if (!lostState.isClean()) {
