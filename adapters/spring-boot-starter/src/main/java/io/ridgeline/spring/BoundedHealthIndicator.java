@@ -49,7 +49,12 @@ final class BoundedHealthIndicator implements HealthIndicator {
     }
 
     private Health checkAndKeep() {
-        Health result = check.get();
+        Health result;
+        try {
+            result = check.get();
+        } catch (RuntimeException e) {
+            result = Health.unknown().withException(e).build();
+        }
         previous = result;
         return result;
     }

@@ -36,7 +36,8 @@ final class HandlerFinder implements BeanPostProcessor {
     private final Queue<BeanHandler> ofInstances = new ConcurrentLinkedQueue<>();
     private final Queue<BeanHandler> handled = new ConcurrentLinkedQueue<>();
 
-    /// The objects behind the beans with handlers and behind their proxies, by the bean's name.
+    /// The objects behind the singletons with handlers and behind their proxies, by the bean's
+    /// name.
     private final Map<String, Object> targets = new ConcurrentHashMap<>();
 
     private volatile boolean isFinished;
@@ -59,7 +60,9 @@ final class HandlerFinder implements BeanPostProcessor {
                 handlersOf(
                         bean instanceof FactoryBean<?> ? factoryOf(reference) : reference,
                         AopProxyUtils.ultimateTargetClass(bean))) {
-            noteTarget(found.beanName(), bean);
+            if (beans.getMergedBeanDefinition(name).isSingleton()) {
+                noteTarget(found.beanName(), bean);
+            }
             if (!isFinished) {
                 ofInstances.add(found);
             } else if (isNew(found)) {

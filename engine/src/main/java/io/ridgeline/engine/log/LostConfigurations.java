@@ -30,6 +30,7 @@ public final class LostConfigurations {
     private final Set<PartitionId> unreplicated;
     private final Lineage lineage;
     private final NodeId self;
+    private final int logVersion;
 
     private LostConfigurations(
             LogBucket bucket, Set<PartitionId> unreplicated, Lineage lineage, NodeId self) {
@@ -37,6 +38,8 @@ public final class LostConfigurations {
         this.unreplicated = unreplicated;
         this.lineage = lineage;
         this.self = self;
+        // The entry that has raised the version for a split may be lost, too.
+        logVersion = Math.max(highestLogVersion(), lineage.isEmpty() ? 0 : Protocol.SPLITS);
     }
 
     /// Appends the missing entries to the logs of a bucket. They are durable after the next sync.
@@ -46,19 +49,27 @@ public final class LostConfigurations {
     /// @return the partitions that got an entry
     public static List<PartitionId> restore(
             LogBucket bucket, Set<PartitionId> unreplicated, Lineage lineage, NodeId self) {
+        if (unreplicated.isEmpty()) {
+            return List.of();
+        }
         LostConfigurations lost = new LostConfigurations(bucket, unreplicated, lineage, self);
+        if (lost.logVersion > Protocol.VERSIONS.max()) {
+            // This release cannot tell what such a configuration lacks (V3).
+            return List.of();
+        }
         // Parents have lower numbers than their children.
-        return unreplicated.stream().sorted().filter(lost::restoreUnlessDamaged).toList();
+        return unreplicated.stream().sorted().filter(lost::tryToRestore).toList();
     }
 
-    private boolean restoreUnlessDamaged(PartitionId partition) {
+    /// The other partitions must start, also if this one needs a repair or more space first.
+    private boolean tryToRestore(PartitionId partition) {
         try {
             return restore(partition);
         } catch (StorageException e) {
-            if (e.kind() != StorageException.Kind.DAMAGED) {
+            if (e.kind() != StorageException.Kind.DAMAGED
+                    && e.kind() != StorageException.Kind.FULL) {
                 throw e;
             }
-            // Only a repair gives that entry up.
             return false;
         }
     }
@@ -78,7 +89,12 @@ public final class LostConfigurations {
         }
         if (needsEnd) {
             long time = last.map(entry -> Configuration.timeOf(entry.payload())).orElse(0L);
-            append(partition, configuration.withEndEntry(end(partition)).encodeAt(time));
+            append(
+                    partition,
+                    configuration
+                            .withLogVersion(logVersion)
+                            .withEndEntry(end(partition))
+                            .encodeAt(time));
         }
         return true;
     }
@@ -122,16 +138,28 @@ public final class LostConfigurations {
         boolean isHere =
                 unreplicated.contains(partition) || bucket.partitions().contains(partition);
         Member member = new Member(self, isHere ? state(partition).storageId() : Member.NO_STORAGE);
-        return new Configuration(List.of(member), new Quorum(1, 1, 1), logVersion());
+        return new Configuration(List.of(member), new Quorum(1, 1, 1), logVersion);
     }
 
-    /// The other logs tell whether an upgrade is finished.
-    private int logVersion() {
-        return bucket.partitions().stream()
-                .flatMap(each -> lastConfiguration(each).stream())
-                .mapToInt(entry -> Configuration.decode(entry.payload()).logVersion())
-                .max()
-                .orElse(Protocol.VERSIONS.max());
+    /// The logs that are left tell whether an upgrade is finished.
+    private int highestLogVersion() {
+        int highest = 0;
+        for (PartitionId partition : bucket.partitions()) {
+            try {
+                Optional<Entry> last = lastConfiguration(partition);
+                if (last.isPresent()) {
+                    highest =
+                            Math.max(
+                                    highest,
+                                    Configuration.decode(last.get().payload()).logVersion());
+                }
+            } catch (StorageException e) {
+                if (e.kind() != StorageException.Kind.DAMAGED) {
+                    throw e;
+                }
+            }
+        }
+        return highest == 0 ? Protocol.VERSIONS.max() : highest;
     }
 
     private void append(PartitionId partition, ByteBuffer configuration) {

@@ -57,10 +57,12 @@ public final class LayoutService {
     /// Guarded by this.
     private boolean isHalted;
 
+    /// Guarded by this.
+    private @Nullable List<PartitionId> savedUnreplicated;
+
     // The following fields belong to the thread of the timer.
     private final AutoBalancer autoBalancer;
     private LogPosition readUpTo = LogPosition.NONE;
-    private @Nullable List<PartitionId> savedUnreplicated;
     private String lastFailure = "";
 
     /// @param initial the layout with which the loops were started
@@ -152,6 +154,8 @@ public final class LayoutService {
             haltForLostSplits(layout);
             return;
         }
+        store.forgetMoving(self, current, layout);
+        savedUnreplicated = null;
         store.save(layout);
         current = layout;
         loops.forEach(loop -> loop.place(layout));
@@ -204,13 +208,10 @@ public final class LayoutService {
         loops.forEach(loop -> loop.place(layout));
         if (layout.replicas() == 1) {
             survey.localStatus().ifPresent(this::saveUnreplicated);
-        } else if (savedUnreplicated != null) {
-            // A partition may leave this node now, and come back as an empty log.
-            saveUnreplicated(List.of());
         }
     }
 
-    private void saveUnreplicated(List<PartitionStatus> replicas) {
+    private synchronized void saveUnreplicated(List<PartitionStatus> replicas) {
         List<PartitionId> sole =
                 replicas.stream()
                         .filter(status ->

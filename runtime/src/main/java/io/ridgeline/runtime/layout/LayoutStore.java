@@ -66,6 +66,19 @@ public record LayoutStore(EventStorage storage) {
         return partitions;
     }
 
+    /// Takes the partitions off the list of unreplicated ones that another node holds in one of two
+    /// layouts. A partition that comes back has an empty log here, and its events elsewhere.
+    void forgetMoving(NodeId self, ClusterLayout before, ClusterLayout after) {
+        Set<PartitionId> saved =
+                storage.read(UNREPLICATED).map(LayoutStore::partitions).orElseGet(Set::of);
+        Set<PartitionId> staying = onlyOn(self, before);
+        staying.retainAll(onlyOn(self, after));
+        staying.retainAll(saved);
+        if (!staying.equals(saved)) {
+            saveUnreplicated(List.copyOf(staying));
+        }
+    }
+
     /// Saves the partitions whose logs name no other node.
     void saveUnreplicated(List<PartitionId> partitions) {
         ByteWriter out = new ByteWriter(64);
