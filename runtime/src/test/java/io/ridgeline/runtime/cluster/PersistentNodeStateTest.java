@@ -7,45 +7,16 @@ import io.ridgeline.runtime.layout.LayoutStore;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.config.ConfigurationException;
-import io.ridgeline.spi.storage.EventStorage;
-import io.ridgeline.spi.storage.LogBucket;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 class PersistentNodeStateTest {
-    private final Small storage = new Small();
-
-    /// A storage that keeps named values in memory.
-    private static final class Small implements EventStorage {
-        private final Map<String, ByteBuffer> values = new TreeMap<>();
-
-        @Override
-        public LogBucket bucket(int bucket, Set<PartitionId> sole) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public Optional<ByteBuffer> read(String name) {
-            return Optional.ofNullable(values.get(name)).map(ByteBuffer::duplicate);
-        }
-
-        @Override
-        public void write(String name, ByteBuffer value) {
-            values.put(name, ByteBuffer.allocate(value.remaining()).put(value.duplicate()).flip());
-        }
-
-        @Override
-        public void close() {}
-    }
+    private final ValuesInMemory storage = new ValuesInMemory();
 
     private static final UUID ID = new UUID(1, 2);
     private static final FoundingFacts CONFIGURED = founding(32, 1, "n1", "n2", "n3");
