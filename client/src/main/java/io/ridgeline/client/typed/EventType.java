@@ -23,10 +23,4 @@ public @interface EventType {
     /// {@return the schema id that new events get; 0 for none, which counts as 1} Events of a lower
     /// one must be [upcast][EventTypes#upcasting].
     int schema() default 0;
-
-    /// {@return the highest schema whose events this record reads correctly; 0 for its own} An
-    /// event of a higher schema is read only if its JSON has every component, and the state that
-    /// includes it gets no snapshot. Set this in the release before the one that writes that
-    /// schema.
-    int readsUpTo() default 0;
 }

@@ -86,7 +86,7 @@ record RecordCodec<E>(JsonMapping json, EventTypes<E> types) {
             throw unreadable(
                     event,
                     type,
-                    "it has the newer schema %d, and lacks %s. Deploy the release that wrote it, or one whose record reads it, with @JsonAlias or @EventType(readsUpTo = %1$d)"
+                    "it has the newer schema %d, and lacks %s. Deploy the release that wrote it, or one whose record reads it, with @JsonAlias or @ReadsUpTo(%1$d)"
                             .formatted(schemaOf(event), missing),
                     null);
         }

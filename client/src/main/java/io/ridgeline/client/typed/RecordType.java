@@ -40,7 +40,8 @@ record RecordType(
         String name =
                 given == null || given.value().isEmpty() ? record.getSimpleName() : given.value();
         int schema = given == null ? 0 : given.schema();
-        int readsUpTo = given == null ? 0 : given.readsUpTo();
+        ReadsUpTo newest = record.getAnnotation(ReadsUpTo.class);
+        int readsUpTo = newest == null ? Math.max(1, schema) : newest.value();
         if (name.isBlank() || name.startsWith(ReservedNames.PREFIX)) {
             throw new IllegalArgumentException(
                     "%s has the type \"%s\"; a type must not be blank, or begin with $"
@@ -48,16 +49,16 @@ record RecordType(
         } else if (schema < 0) {
             throw new IllegalArgumentException(
                     "%s has schema %d, expected 1 or more".formatted(record.getName(), schema));
-        } else if (readsUpTo != 0 && readsUpTo < Math.max(1, schema)) {
+        } else if (readsUpTo < Math.max(1, schema)) {
             throw new IllegalArgumentException(
-                    "%s has readsUpTo %d, expected at least its schema %d"
+                    "%s has @ReadsUpTo(%d), expected at least its schema %d"
                             .formatted(record.getName(), readsUpTo, Math.max(1, schema)));
         }
         return new RecordType(
                 record,
                 name,
                 schema,
-                Math.max(Math.max(1, schema), readsUpTo),
+                readsUpTo,
                 tagSourcesOf(record),
                 KotlinClasses.singletonOf(record));
     }

@@ -141,7 +141,7 @@ public final class TypedEvents<E> {
     /// type, and for those of the system, such as the placeholder of an erased event.
     ///
     /// @throws EventMappingException if its type is unknown, if its JSON does not fit the record,
-    ///   or if it has a [newer schema][EventType#readsUpTo] and lacks a component
+    ///   or if it has a [newer schema][ReadsUpTo] and lacks a component
     /// @throws io.ridgeline.client.UpcastException if an upcaster is missing or fails
     public Optional<E> decode(RecordedEvent stored) {
         return codec.read(stored);

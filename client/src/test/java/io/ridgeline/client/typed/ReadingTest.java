@@ -54,15 +54,16 @@ class ReadingTest {
                         assertThatThrownBy(() -> events.read(Added.class, 2, json(data)))
                                 .isInstanceOf(EventMappingException.class)
                                 .hasMessageContainingAll(
-                                        "the newer schema 2", message, "readsUpTo = 2"));
+                                        "the newer schema 2", message, "@ReadsUpTo(2)"));
     }
 
     record Aliased(@JsonAlias("article") String item) {}
 
-    @EventType(readsUpTo = 2)
+    @ReadsUpTo(2)
     record Prepared(String item, int count) {}
 
-    @EventType(schema = 3, readsUpTo = 2)
+    @EventType(schema = 3)
+    @ReadsUpTo(2)
     record Backward() {}
 
     @ParameterizedTest
@@ -75,7 +76,7 @@ class ReadingTest {
         assertThatThrownBy(() -> events.read(Prepared.class, 3, json("{'item':'tea'}")))
                 .hasMessageContaining("newer schema 3");
         assertThatThrownBy(() -> EventTypes.of(Backward.class))
-                .hasMessageContaining("readsUpTo 2, expected at least its schema 3");
+                .hasMessageContaining("@ReadsUpTo(2), expected at least its schema 3");
     }
 
     record Customer(String firstName, String town) {}
