@@ -3,6 +3,7 @@ package io.ridgeline.engine.log;
 import io.ridgeline.engine.Protocol;
 import io.ridgeline.engine.lineage.Lineage;
 import io.ridgeline.engine.lineage.PartitionEnd;
+import io.ridgeline.engine.state.Origin;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.quorum.Quorum;
@@ -19,10 +20,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Writes the configurations and end entries again that unreplicated partitions have given up
 /// (E14). Once there is a layout, no replica begins a log by itself (N2), and no parent ends for
-/// children that have begun (E2), so these partitions would never serve again.
+/// children that have begun (E2), so these partitions would never serve again. The same holds for
+/// one that has lost the end of its restore from a backup.
 ///
 /// It runs before the shard opens the logs.
 public final class LostConfigurations {
@@ -49,22 +54,45 @@ public final class LostConfigurations {
     /// @return the partitions that got an entry
     public static List<PartitionId> restore(
             LogBucket bucket, Set<PartitionId> unreplicated, Lineage lineage, NodeId self) {
-        if (unreplicated.isEmpty()) {
-            return List.of();
-        }
-        LostConfigurations lost = new LostConfigurations(bucket, unreplicated, lineage, self);
-        if (lost.logVersion > Protocol.VERSIONS.max()) {
+        return unreplicated.isEmpty()
+                ? List.of()
+                : new LostConfigurations(bucket, unreplicated, lineage, self)
+                        .forEach(LostConfigurations::restore);
+    }
+
+    /// Finishes the restores from a backup again whose last entry was lost. The entries are durable
+    /// after the next sync.
+    ///
+    /// @param unreplicated the partitions that no other node holds or should hold
+    /// @return the partitions that got an entry
+    public static List<PartitionId> finishRestores(
+            LogBucket bucket, Set<PartitionId> unreplicated, Lineage lineage, NodeId self) {
+        // Each loss raises the history.
+        Set<PartitionId> withLosses =
+                bucket.partitions().stream()
+                        .filter(unreplicated::contains)
+                        .filter(each -> bucket.open(each).state().hardState().history() > 0)
+                        .collect(Collectors.toSet());
+        return withLosses.isEmpty()
+                ? List.of()
+                : new LostConfigurations(bucket, withLosses, lineage, self)
+                        .forEach(LostConfigurations::finishRestore);
+    }
+
+    private List<PartitionId> forEach(BiPredicate<LostConfigurations, PartitionId> step) {
+        if (logVersion > Protocol.VERSIONS.max()) {
             // This release cannot tell what such a configuration lacks (V3).
             return List.of();
         }
         // Parents have lower numbers than their children.
-        return unreplicated.stream().sorted().filter(lost::tryToRestore).toList();
+        return unreplicated.stream().sorted().filter(each -> tryTo(step, each)).toList();
     }
 
     /// The other partitions must start, also if this one needs a repair or more space first.
-    private boolean tryToRestore(PartitionId partition) {
+    private boolean tryTo(
+            BiPredicate<LostConfigurations, PartitionId> step, PartitionId partition) {
         try {
-            return restore(partition);
+            return step.test(this, partition);
         } catch (StorageException e) {
             if (e.kind() != StorageException.Kind.DAMAGED
                     && e.kind() != StorageException.Kind.FULL) {
@@ -96,6 +124,30 @@ public final class LostConfigurations {
                             .withEndEntry(end(partition))
                             .encodeAt(time));
         }
+        return true;
+    }
+
+    /// A restore finishes no partition before it has filled all.
+    private boolean finishRestore(PartitionId partition) {
+        Entry last = lastConfiguration(partition).orElse(null);
+        if (last == null) {
+            return false;
+        }
+        Configuration configuration = Configuration.decode(last.payload());
+        Origin origin = configuration.origin();
+        if (origin == null || origin.finished()) {
+            return false;
+        }
+        if (readableConfigurations()
+                .map(Configuration::origin)
+                .noneMatch(other -> other != null && other.finished())) {
+            return false;
+        }
+        append(
+                partition,
+                configuration
+                        .restoring(origin.finishing(), configuration.skipped())
+                        .encodeAt(Configuration.timeOf(last.payload())));
         return true;
     }
 
@@ -143,23 +195,28 @@ public final class LostConfigurations {
 
     /// The logs that are left tell whether an upgrade is finished.
     private int highestLogVersion() {
-        int highest = 0;
-        for (PartitionId partition : bucket.partitions()) {
-            try {
-                Optional<Entry> last = lastConfiguration(partition);
-                if (last.isPresent()) {
-                    highest =
-                            Math.max(
-                                    highest,
-                                    Configuration.decode(last.get().payload()).logVersion());
-                }
-            } catch (StorageException e) {
-                if (e.kind() != StorageException.Kind.DAMAGED) {
-                    throw e;
-                }
+        return readableConfigurations()
+                .mapToInt(Configuration::logVersion)
+                .max()
+                .orElse(Protocol.VERSIONS.max());
+    }
+
+    /// {@return the last configuration of each log in the bucket, unless it is damaged}
+    private Stream<Configuration> readableConfigurations() {
+        return bucket.partitions().stream().flatMap(this::readableConfiguration);
+    }
+
+    private Stream<Configuration> readableConfiguration(PartitionId partition) {
+        try {
+            return lastConfiguration(partition)
+                    .map(entry -> Configuration.decode(entry.payload()))
+                    .stream();
+        } catch (StorageException e) {
+            if (e.kind() != StorageException.Kind.DAMAGED) {
+                throw e;
             }
+            return Stream.empty();
         }
-        return highest == 0 ? Protocol.VERSIONS.max() : highest;
     }
 
     private void append(PartitionId partition, ByteBuffer configuration) {

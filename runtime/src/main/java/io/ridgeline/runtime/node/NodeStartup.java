@@ -50,6 +50,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -415,16 +416,19 @@ final class NodeStartup {
             int number, NodeId self, ClusterRecord record, ClusterLayout layout) {
         Set<PartitionId> unreplicated = layouts.unreplicated(record, self, number);
         LogBucket bucket = storage.bucket(number, unreplicated);
+        Set<PartitionId> restored = new TreeSet<>();
         // Without that list, an empty log may be that of a new disk.
         if (layouts.hasSavedUnreplicated()) {
-            List<PartitionId> restored =
-                    LostConfigurations.restore(bucket, unreplicated, layout.lineage(), self);
-            if (!restored.isEmpty()) {
-                bucket.sync();
-                LOG.errorf(
-                        "the partitions %s have lost their first or last entries, and continue without them; check the disk, and see docs/operating/repair.md#damaged-data",
-                        restored);
-            }
+            restored.addAll(
+                    LostConfigurations.restore(bucket, unreplicated, layout.lineage(), self));
+        }
+        restored.addAll(
+                LostConfigurations.finishRestores(bucket, unreplicated, layout.lineage(), self));
+        if (!restored.isEmpty()) {
+            bucket.sync();
+            LOG.errorf(
+                    "the partitions %s have lost entries that record their state, and continue without them; check the disk, and see docs/operating/repair.md#damaged-data",
+                    restored);
         }
         return bucket;
     }
