@@ -7,6 +7,7 @@ import io.ridgeline.engine.state.Origin;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.quorum.Quorum;
+import io.ridgeline.spi.storage.Direction;
 import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.EntryKind;
 import io.ridgeline.spi.storage.HardState;
@@ -138,9 +139,7 @@ public final class LostConfigurations {
         if (origin == null || origin.finished()) {
             return false;
         }
-        if (readableConfigurations()
-                .map(Configuration::origin)
-                .noneMatch(other -> other != null && other.finished())) {
+        if (bucket.partitions().stream().noneMatch(this::showsFinishedRestore)) {
             return false;
         }
         append(
@@ -149,6 +148,31 @@ public final class LostConfigurations {
                         .restoring(origin.finishing(), configuration.skipped())
                         .encodeAt(Configuration.timeOf(last.payload())));
         return true;
+    }
+
+    /// Restored events keep their commit times, so a later one is that of a client's append.
+    private boolean showsFinishedRestore(PartitionId partition) {
+        Entry last = lastConfiguration(partition).orElse(null);
+        Origin origin = last == null ? null : Configuration.decode(last.payload()).origin();
+        if (last == null || origin == null) {
+            return false;
+        }
+        long time = Configuration.timeOf(last.payload());
+        return origin.finished()
+                || (time > 0
+                        && bucket
+                                .open(partition)
+                                .reader()
+                                .transactions(
+                                        Long.MAX_VALUE,
+                                        Direction.BACKWARD,
+                                        state(partition).last().index(),
+                                        1)
+                                .stream()
+                                .map(Entry::transaction)
+                                .anyMatch(each ->
+                                        each.lastSequence() > origin.lastSequence()
+                                                && each.commitTime() > time));
     }
 
     private boolean needsEnd(PartitionId parent, Configuration configuration) {
