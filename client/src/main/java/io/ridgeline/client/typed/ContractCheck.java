@@ -137,7 +137,7 @@ record ContractCheck(RecordCodec<?> codec, List<ContractEntry> recorded) {
         }
     }
 
-    /// The value of a tag is the name of its constant, whatever the JSON says.
+    /// A tag has the name of its constant as its value, even if the JSON uses another form.
     private static Optional<String> renamedTagValue(ContractEntry entry, RecordType type) {
         Map<String, Class<?>> enums = new Shape(type.record()).enums();
         for (RecordType.TagSource source : type.tagged()) {

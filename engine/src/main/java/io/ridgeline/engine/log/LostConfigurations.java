@@ -219,17 +219,14 @@ public final class LostConfigurations {
 
     /// The logs that are left tell whether an upgrade is finished.
     private int highestLogVersion() {
-        return readableConfigurations()
+        return bucket.partitions().stream()
+                .flatMap(this::readableConfiguration)
                 .mapToInt(Configuration::logVersion)
                 .max()
                 .orElse(Protocol.VERSIONS.max());
     }
 
-    /// {@return the last configuration of each log in the bucket, unless it is damaged}
-    private Stream<Configuration> readableConfigurations() {
-        return bucket.partitions().stream().flatMap(this::readableConfiguration);
-    }
-
+    /// {@return the last configuration of a log, unless it is damaged}
     private Stream<Configuration> readableConfiguration(PartitionId partition) {
         try {
             return lastConfiguration(partition)
