@@ -23,5 +23,10 @@
       <artifactId>postgresql</artifactId>
       <version>42.7.10</version>
     </dependency>
+    <dependency>
+      <groupId>com.zaxxer</groupId>
+      <artifactId>HikariCP</artifactId>
+      <version>7.1.0</version>
+    </dependency>
   </dependencies>
 </project>

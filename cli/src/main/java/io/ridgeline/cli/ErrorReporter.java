@@ -11,6 +11,7 @@ import io.ridgeline.cli.output.UserError;
 import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.Outcome;
 import io.ridgeline.client.RidgelineException;
+import io.ridgeline.client.projection.ProjectionException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.InvalidPathException;
@@ -109,6 +110,7 @@ record ErrorReporter(Terminal terminal, boolean json) {
         switch (failed) {
             case UserError known -> report(known.code(), known.getMessage(), known.details());
             case OperationException known -> report(known.code().name(), message(known), Map.of());
+            case ProjectionException known -> report(known.code().name(), message(known), Map.of());
             case InvalidPathException path -> {
                 return usage(
                         "not a file name, or not one in this locale; set LC_ALL=C.UTF-8: "

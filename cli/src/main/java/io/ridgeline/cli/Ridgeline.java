@@ -26,6 +26,7 @@ import io.ridgeline.cli.events.SubscribeCommand;
 import io.ridgeline.cli.events.TransactionCommand;
 import io.ridgeline.cli.events.TrimCommand;
 import io.ridgeline.cli.group.GroupCommand;
+import io.ridgeline.cli.group.ProjectionCommand;
 import io.ridgeline.cli.load.ExportCommand;
 import io.ridgeline.cli.load.ImportCommand;
 import io.ridgeline.cli.output.Style;
@@ -62,6 +63,7 @@ public final class Ridgeline implements Runnable, Supplier<Terminal> {
                     StreamsCommand.class,
                     SubscribeCommand.class,
                     GroupCommand.class,
+                    ProjectionCommand.class,
                     TrimCommand.class,
                     EraseCommand.class,
                     RetentionCommand.class,

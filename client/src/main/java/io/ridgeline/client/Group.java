@@ -40,6 +40,7 @@ public final class Group {
     private int concurrency = 1;
     private int batchEvents;
     private boolean mustExist;
+    private boolean reportsTrimmed;
     private GroupHandler.@Nullable StoredPosition position;
     private GroupMember.@Nullable Listener listener;
 
@@ -207,10 +208,24 @@ public final class Group {
     /// the handler stores each ordinal in the transaction of its effect, and checks the
     /// [generation][Delivery#generation] there, each event takes effect exactly once.
     ///
-    /// Only for an exclusive group that stops at a failed event. In a shared group, store the
-    /// version of each stream instead.
+    /// Only for an exclusive group that stops at a failed event. An ordinal cannot reveal lost
+    /// history; [#startRanges] can, and also suits a shared group.
     public Group resumeFrom(GroupHandler.StoredPosition stored) {
         position = stored;
+        return this;
+    }
+
+    /// Gives this member a [placeholder][RecordedEvent#isTrimmed] for each trimmed event that the
+    /// group would have delivered. Not for a filter with tags or a query. Nodes of release 0.4
+    /// ignore it.
+    public Group reportTrimmed() {
+        reportsTrimmed = true;
+        return this;
+    }
+
+    /// Stores a text with the group. If any labels are given, they replace those that it has.
+    public Group label(String key, String value) {
+        create.getDefinitionBuilder().putLabels(Utf8.checked(key), Utf8.checked(value));
         return this;
     }
 
@@ -281,19 +296,37 @@ public final class Group {
         return start(GroupBatches.ofBatches(handler, batchEvents));
     }
 
+    /// Like [#start(GroupHandler)], for a handler whose database has the positions. The member uses
+    /// only nodes of release 0.5 or later.
+    ///
+    /// @throws IllegalStateException if the member has a [#concurrency], or [#resumeFrom]
+    public GroupMember startRanges(RangeHandler handler) {
+        if (concurrency > 1 || position != null) {
+            throw new IllegalStateException(
+                    "startRanges cannot be combined with concurrency or resumeFrom");
+        }
+        return start(GroupBatches.ofRanges(handler, batchEvents), new OwnPositions.Ranges(handler));
+    }
+
     private GroupMember start(GroupBatches batches) {
+        return start(batches, position == null ? null : new OwnPositions.Ordinal(position));
+    }
+
+    private GroupMember start(GroupBatches batches, @Nullable OwnPositions positions) {
         ConsumeRequest.Join.Builder join =
                 ConsumeRequest.Join.newBuilder()
                         .setGroup(create.getGroup())
                         .setMember(member)
                         .setBatches(concurrency)
                         .setBatchEvents(batches.nextSize())
-                        .setStoresPosition(position != null);
+                        .setStoresPosition(positions instanceof OwnPositions.Ordinal)
+                        .setStoresRanges(positions instanceof OwnPositions.Ranges)
+                        .setReportsTrimmed(reportsTrimmed);
         if (!mustExist) {
             join.setCreate(create);
         }
         GroupMember started =
-                new GroupMember(feeds, members, join.build(), batches, position, listener);
+                new GroupMember(feeds, members, join.build(), batches, positions, listener);
         started.start();
         return started;
     }

@@ -2,7 +2,9 @@ package io.ridgeline.client;
 
 import com.google.protobuf.CodedInputStream;
 import io.ridgeline.api.v1.ConsumeResponse;
+import io.ridgeline.api.wire.MalformedProtoException;
 import io.ridgeline.api.wire.ProtoReader;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -24,17 +26,33 @@ final class GroupBatches {
 
     private static final int GROWTH = 8;
 
-    private final GroupHandler.WithDelivery single;
-    private final GroupHandler.@Nullable Batches together;
+    private final Handler handler;
+    private final boolean takesSeveral;
+    private final boolean adaptsSize;
     private final int sizeMax;
     private volatile int size;
 
+    /// Handles the events of a batch from one place up to another, exclusive.
+    private interface Handler {
+        void handle(Batch batch, int first, int end, Delivery delivery) throws Exception;
+    }
+
     /// A `Batch` message.
+    ///
+    /// @param ranges empty unless the member stores the positions of ranges, like `overtakes`
     record Batch(
-            long id, long generation, int attempt, long replayUntil, List<RecordedEvent> events) {
+            long id,
+            long generation,
+            int attempt,
+            long replayUntil,
+            List<RecordedEvent> events,
+            List<Integer> ranges,
+            List<Integer> overtakes) {
         /// Decodes the fields of the message, but not its events.
         static Batch parse(byte[] message, ProtoReader in) {
             List<RecordedEvent> events = new ArrayList<>();
+            List<Integer> ranges = new ArrayList<>();
+            List<Integer> overtakes = new ArrayList<>();
             long id = 0;
             long generation = 0;
             int attempt = 0;
@@ -51,10 +69,27 @@ final class GroupBatches {
                     case ConsumeResponse.Batch.ATTEMPT_FIELD_NUMBER -> attempt = (int) in.number();
                     case ConsumeResponse.Batch.REPLAY_UNTIL_ORDINAL_FIELD_NUMBER ->
                             replayUntil = CodedInputStream.decodeZigZag64(in.number());
+                    case ConsumeResponse.Batch.RANGES_FIELD_NUMBER ->
+                            readPacked(message, in, ranges);
+                    case ConsumeResponse.Batch.OVERTAKES_FIELD_NUMBER ->
+                            readPacked(message, in, overtakes);
                     default -> in.skip();
                 }
             }
-            return new Batch(id, generation, attempt, replayUntil, events);
+            return new Batch(id, generation, attempt, replayUntil, events, ranges, overtakes);
+        }
+
+        private static void readPacked(byte[] message, ProtoReader in, List<Integer> values) {
+            int length = in.size();
+            CodedInputStream packed = CodedInputStream.newInstance(message, in.position(), length);
+            try {
+                while (!packed.isAtEnd()) {
+                    values.add(packed.readUInt32());
+                }
+            } catch (IOException e) {
+                throw new MalformedProtoException(String.valueOf(e.getMessage()));
+            }
+            in.advance(length);
         }
 
         boolean isReplay(int place) {
@@ -71,20 +106,19 @@ final class GroupBatches {
     /// @param failure null unless the event after the handled ones has failed
     record Result(int handled, @Nullable Throwable failure) {}
 
-    private GroupBatches(
-            GroupHandler.WithDelivery single,
-            GroupHandler.@Nullable Batches together,
-            int sizeMax) {
-        this.single = single;
-        this.together = together;
+    private GroupBatches(Handler handler, boolean takesSeveral, boolean adaptsSize, int sizeMax) {
+        this.handler = handler;
+        this.takesSeveral = takesSeveral;
+        this.adaptsSize = adaptsSize;
         this.sizeMax = sizeMax;
-        size = together == null ? 1 : sizeMax;
+        size = adaptsSize ? 1 : sizeMax;
     }
 
     /// @param sizeMax 0 for the default
     static GroupBatches ofEvents(GroupHandler.WithDelivery handler, int sizeMax) {
-        GroupHandler.WithDelivery asCause =
-                (event, delivery) -> {
+        Handler asCause =
+                (batch, first, end, delivery) -> {
+                    RecordedEvent event = batch.events().get(first);
                     CurrentCause cause = CurrentCause.ofThread();
                     cause.event = event;
                     try {
@@ -93,15 +127,36 @@ final class GroupBatches {
                         cause.event = null;
                     }
                 };
-        return new GroupBatches(asCause, null, sizeMax == 0 ? EVENTS_MAX : sizeMax);
+        return new GroupBatches(asCause, false, true, sizeMax == 0 ? EVENTS_MAX : sizeMax);
     }
 
     /// @param sizeMax 0 for the default
     static GroupBatches ofBatches(GroupHandler.Batches handler, int sizeMax) {
         return new GroupBatches(
-                (event, delivery) -> handler.onEvents(List.of(event), delivery),
-                handler,
+                (batch, first, end, delivery) ->
+                        handler.onEvents(
+                                Collections.unmodifiableList(batch.events().subList(first, end)),
+                                delivery),
+                true,
+                false,
                 sizeMax == 0 ? DEFAULT_BATCH_EVENTS : sizeMax);
+    }
+
+    /// @param sizeMax 0 for the default
+    static GroupBatches ofRanges(RangeHandler handler, int sizeMax) {
+        Handler withRanges =
+                (batch, first, end, delivery) -> {
+                    List<RangeHandler.Event> events = new ArrayList<>(end - first);
+                    for (int place = first; place < end; place++) {
+                        events.add(
+                                new RangeHandler.Event(
+                                        batch.events().get(place),
+                                        batch.ranges().get(place),
+                                        batch.overtakes().get(place) != 0));
+                    }
+                    handler.onEvents(events, delivery);
+                };
+        return new GroupBatches(withRanges, true, true, sizeMax == 0 ? EVENTS_MAX : sizeMax);
     }
 
     /// {@return the size that the next batches should have}
@@ -115,7 +170,7 @@ final class GroupBatches {
     Result handle(Batch batch, BooleanSupplier goesOn) {
         long began = System.nanoTime();
         List<RecordedEvent> events = batch.events();
-        int handled = together == null ? 0 : handleTogether(together, batch, goesOn);
+        int handled = takesSeveral ? handleTogether(batch, goesOn) : 0;
         Delivery live = batch.delivery(false);
         Throwable failure = null;
         for (int first = handled;
@@ -124,18 +179,23 @@ final class GroupBatches {
                         && goesOn.getAsBoolean()
                         && (handled == first || System.nanoTime() - began < LONG_NANOS); ) {
             try {
-                single.onEvent(
-                        events.get(handled), batch.isReplay(handled) ? batch.delivery(true) : live);
+                handler.handle(
+                        batch,
+                        handled,
+                        handled + 1,
+                        batch.isReplay(handled) ? batch.delivery(true) : live);
                 handled++;
             } catch (Throwable e) {
                 failure = e;
             }
         }
-        if (together == null) {
+        if (adaptsSize) {
+            // A commit has a fixed cost, which must not shrink the batches to single events.
+            long wantedNanos = takesSeveral ? LONG_NANOS : WANTED_NANOS;
             long fitting =
                     failure != null
                             ? size / 2
-                            : handled * WANTED_NANOS / Math.max(1, System.nanoTime() - began);
+                            : handled * wantedNanos / Math.max(1, System.nanoTime() - began);
             size =
                     (int)
                             Math.max(
@@ -149,9 +209,8 @@ final class GroupBatches {
 
     /// {@return the number of events that were handled} Replayed events and others are passed
     /// separately.
-    private static int handleTogether(
-            GroupHandler.Batches handler, Batch batch, BooleanSupplier goesOn) {
-        List<RecordedEvent> events = Collections.unmodifiableList(batch.events());
+    private int handleTogether(Batch batch, BooleanSupplier goesOn) {
+        List<RecordedEvent> events = batch.events();
         int handled = 0;
         while (events.size() - handled > 1 && goesOn.getAsBoolean()) {
             boolean isReplay = batch.isReplay(handled);
@@ -160,7 +219,7 @@ final class GroupBatches {
                 end++;
             }
             try {
-                handler.onEvents(events.subList(handled, end), batch.delivery(isReplay));
+                handler.handle(batch, handled, end, batch.delivery(isReplay));
             } catch (Throwable e) {
                 // The failure of a single event is reported.
                 return handled;

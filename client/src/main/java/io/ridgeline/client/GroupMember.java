@@ -12,8 +12,10 @@ import io.ridgeline.client.internal.GroupCall;
 import io.ridgeline.client.internal.GroupConnector;
 import io.ridgeline.client.internal.Receivers;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
@@ -46,7 +48,7 @@ public final class GroupMember implements AutoCloseable {
     private final StartedMembers started;
     private final String group;
     private final GroupBatches batches;
-    private final GroupHandler.@Nullable StoredPosition position;
+    private final @Nullable OwnPositions positions;
     private final Listener listener;
     private final ConsumeRequest.Join join;
     private final ExecutorService handlers;
@@ -81,14 +83,14 @@ public final class GroupMember implements AutoCloseable {
             StartedMembers started,
             ConsumeRequest.Join join,
             GroupBatches batches,
-            GroupHandler.@Nullable StoredPosition position,
+            @Nullable OwnPositions positions,
             @Nullable Listener listener) {
         this.feeds = feeds;
         this.started = started;
         this.join = join;
         this.group = join.getGroup();
         this.batches = batches;
-        this.position = position;
+        this.positions = positions;
         this.listener = listener == null ? new Logging(group) : listener;
         connector = new GroupConnector(feeds, join, new Messages());
         handlers =
@@ -292,12 +294,15 @@ public final class GroupMember implements AutoCloseable {
         return text.substring(0, Math.min(text.length(), 2_000));
     }
 
-    private void resume(GroupCall call, GroupHandler.StoredPosition stored, long generation) {
+    private void resume(GroupCall call, OwnPositions stored, ConsumeResponse.Assigned assigned) {
         ConsumeRequest.Builder answer = ConsumeRequest.newBuilder();
-        ConsumeRequest.Resume.Builder resume = answer.getResumeBuilder().setGeneration(generation);
         try {
-            stored.take(generation).ifPresent(resume::setAfterOrdinal);
+            UUID cluster = Objects.requireNonNull(feeds.session().cluster().id());
+            answer.setResume(stored.take(cluster, assigned));
         } catch (Exception e) {
+            if (isClosing) {
+                return;
+            }
             // Each attempt is a new assignment, which the group stores.
             LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1));
             throw new IllegalStateException("cannot read the stored position: " + e, e);
@@ -404,18 +409,27 @@ public final class GroupMember implements AutoCloseable {
         }
 
         private void onNotice(GroupCall call, ConsumeResponse notice) {
+            OwnPositions stored = positions;
             if (notice.hasJoined()) {
                 connector.onJoined(notice.getJoined());
-            }
-            if (notice.hasAssigned()) {
+                if (join.getStoresRanges() && notice.getJoined().getRanges() == 0) {
+                    call.cancel(
+                            Failure.of(
+                                    ErrorCode.UNAVAILABLE,
+                                    Outcome.NOTHING_HAPPENED,
+                                    "group %s stores its positions itself, which needs a node of release 0.5 or later"
+                                            .formatted(group)));
+                }
+            } else if (notice.hasProgress() && stored != null) {
+                stored.onProgress(notice.getProgress());
+            } else if (notice.hasAssigned() && call.isOpen()) {
                 share = notice.getAssigned().getShare();
                 problem = null;
                 isConnected = true;
                 firstAttempt.complete(true);
                 joined.complete(null);
-                GroupHandler.StoredPosition stored = position;
                 if (notice.getAssigned().getNeedsPosition() && stored != null) {
-                    execute(call, () -> resume(call, stored, notice.getAssigned().getGeneration()));
+                    execute(call, () -> resume(call, stored, notice.getAssigned()));
                 }
             }
         }

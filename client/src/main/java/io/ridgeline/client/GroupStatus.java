@@ -9,6 +9,7 @@ import io.ridgeline.api.v1.GroupMode;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -127,6 +128,15 @@ public final class GroupStatus {
         return filter().hasCreatedFromMicros()
                 ? Optional.of(Micros.toInstant(filter().getCreatedFromMicros()))
                 : Optional.empty();
+    }
+
+    /// {@return the texts that applications have stored with it}
+    public Map<String, String> labels() {
+        return message.getDefinition().getLabelsMap();
+    }
+
+    GroupDefinition definition() {
+        return message.getDefinition();
     }
 
     /// {@return whether its filter has a query}

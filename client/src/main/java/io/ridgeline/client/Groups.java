@@ -2,6 +2,7 @@ package io.ridgeline.client;
 
 import io.grpc.MethodDescriptor;
 import io.ridgeline.api.v1.ConsumerGroupsGrpc;
+import io.ridgeline.api.v1.CreateGroupRequest;
 import io.ridgeline.api.v1.DeleteGroupRequest;
 import io.ridgeline.api.v1.GetGroupRequest;
 import io.ridgeline.api.v1.ListGroupsRequest;
@@ -20,6 +21,7 @@ import io.ridgeline.client.internal.UnaryCalls;
 import io.ridgeline.client.internal.Utf8;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalInt;
 
 /// The commands for consumer groups. Thread-safe.
@@ -68,6 +70,26 @@ public final class Groups {
                 ask(
                         ConsumerGroupsGrpc.getGetGroupMethod(),
                         GetGroupRequest.newBuilder().setGroup(Utf8.checked(group)).build()));
+    }
+
+    /// Replaces the labels of a group. Needs only the role `reader`.
+    ///
+    /// @param labels at least one
+    public GroupChange setLabels(String group, Map<String, String> labels) {
+        if (labels.isEmpty()) {
+            throw new IllegalArgumentException("the labels of a group cannot be replaced by none");
+        }
+        return new GroupChange(
+                change(
+                        ConsumerGroupsGrpc.getCreateGroupMethod(),
+                        CreateGroupRequest.newBuilder()
+                                .setGroup(group)
+                                .setDefinition(
+                                        status(group).definition().toBuilder()
+                                                .clearLabels()
+                                                .putAllLabels(labels))
+                                .setExpectExisting(true)
+                                .build()));
     }
 
     /// Stops the delivery of events. Members stay connected, and finish the batches that they have.

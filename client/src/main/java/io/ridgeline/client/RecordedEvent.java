@@ -235,6 +235,13 @@ public final class RecordedEvent {
         return isSkipped() && metadata().hasRemaining();
     }
 
+    /// {@return whether this stands for a trimmed event, at a member that has [asked for
+    /// that][Group#reportTrimmed]} It has only the stream, key, version and ordinal of that event.
+    public boolean isTrimmed() {
+        return (int) index().type == ReservedNames.TRIMMED_TYPE.length()
+                && type().equals(ReservedNames.TRIMMED_TYPE);
+    }
+
     /// {@return whether this is the notice that events of a stream were erased}
     ///
     /// Its type is `$erasure`, and its stream is `$erased/` followed by the name of that stream.

@@ -54,6 +54,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -144,6 +145,7 @@ public final class RidgelineClient implements AutoCloseable {
     private final AppendQueue appends;
     private final Operations operations;
     private final StartedMembers members = new StartedMembers();
+    private final List<FreshStartListener> freshStartListeners = new CopyOnWriteArrayList<>();
     private final AtomicInteger restarts = new AtomicInteger();
     private final DisconnectCounter disconnects = new DisconnectCounter();
     private final TurnLocks<String> decisionTurns = new TurnLocks<>();
@@ -533,8 +535,8 @@ public final class RidgelineClient implements AutoCloseable {
     /// It stops all handlers, waits for the running ones, and runs the action. Then it fails the
     /// appends in flight, and forgets the events that it has seen and the states that its
     /// [Aggregates] have cached. Subscriptions begin again at the first event. Members of groups
-    /// join again, and create their groups as they did at first. Blocks until then. Do not call it
-    /// from a handler, or from two threads at once.
+    /// join again, and create their groups as they did at first. Projections empty their tables.
+    /// Blocks until then. Do not call it from a handler, or from two threads at once.
     ///
     /// @param replaceCluster ends the old cluster, and starts the new one
     /// @throws IllegalStateException if a handler does not end within the client's timeout; the
@@ -542,7 +544,9 @@ public final class RidgelineClient implements AutoCloseable {
     /// @throws RidgelineException if the new cluster does not answer, or refuses a member
     public void startAfresh(Runnable replaceCluster) {
         boolean isNew = false;
+        List<FreshStartListener> listeners = List.copyOf(freshStartListeners);
         try {
+            listeners.forEach(FreshStartListener::beforeFreshStart);
             feeds.receivers().leaveCluster(options.timeout());
             replaceCluster.run();
             await(CompletableFuture.runAsync(this::forgetCluster, group.next()));
@@ -557,8 +561,22 @@ public final class RidgelineClient implements AutoCloseable {
             Thread.currentThread().interrupt();
             throw RidgelineException.of(INTERRUPTED);
         } finally {
-            feeds.receivers().joinCluster(isNew);
+            try {
+                feeds.receivers().joinCluster(isNew);
+            } finally {
+                for (FreshStartListener listener : listeners) {
+                    listener.afterFreshStart(isNew);
+                }
+            }
         }
+    }
+
+    /// Tells a listener of each [#startAfresh].
+    ///
+    /// @return an action that removes it
+    public Runnable onFreshStart(FreshStartListener listener) {
+        freshStartListeners.add(listener);
+        return () -> freshStartListeners.remove(listener);
     }
 
     private void forgetCluster() {

@@ -3,6 +3,7 @@ package io.ridgeline.spring;
 import io.ridgeline.adapter.GroupHealth;
 import io.ridgeline.adapter.GroupMembers;
 import io.ridgeline.adapter.HealthReport;
+import io.ridgeline.adapter.ProjectionHealth;
 import io.ridgeline.client.RidgelineClient;
 import java.time.Duration;
 import java.util.Map;
@@ -19,10 +20,10 @@ import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Fallback;
 
-/// Adds the health indicator `ridgeline`, which is up while a node answers and is ready, and all
-/// members of consumer groups are connected. The indicator `ridgelineGroups` has the status
-/// `DEGRADED` while a group is stopped or has parked streams. By default, Spring leaves such a
-/// status out of the application's own, which load balancers probe.
+/// Adds the health indicator `ridgeline`, which is up while a node answers and is ready, all
+/// members of consumer groups are connected, and all projections can answer queries. The indicator
+/// `ridgelineGroups` has the status `DEGRADED` while a group is stopped or has parked streams. By
+/// default, Spring leaves such a status out of the application's own, which load balancers probe.
 @AutoConfiguration(after = RidgelineAutoConfiguration.class)
 @ConditionalOnClass(HealthIndicator.class)
 @ConditionalOnBean(RidgelineClient.class)
@@ -58,7 +59,9 @@ public final class RidgelineHealthAutoConfiguration {
             RidgelineClient client, ObjectProvider<GroupMembers> members) {
         return () -> {
             HealthReport report =
-                    members.getIfAvailable(GroupMembers::new).addTo(HealthReport.of(client));
+                    members.getIfAvailable(GroupMembers::new)
+                            .addTo(HealthReport.of(client))
+                            .and(ProjectionHealth.readiness(client));
             return (report.up() ? Health.up() : Health.down())
                     .withDetails(report.details())
                     .build();

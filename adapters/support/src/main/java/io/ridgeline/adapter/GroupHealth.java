@@ -28,7 +28,8 @@ public final class GroupHealth {
 
     /// {@return a report with a detail `group.NAME` for each group in which the client has a
     /// member} It is down if a member is not connected, or if its group is stopped, is paused,
-    /// cannot read, or has parked streams. Blocks for a request or two for each group.
+    /// cannot read, or has parked streams. So it is while a projection has stopped, or waits for
+    /// its database. Blocks for a request or two for each group.
     public static HealthReport of(RidgelineClient client) {
         Map<String, List<GroupMember>> byGroup =
                 client.groupMembers().stream()
@@ -45,7 +46,7 @@ public final class GroupHealth {
                     "group." + group.getKey(),
                     problems.isEmpty() ? "running" : String.join("; ", problems));
         }
-        return new HealthReport(isUp, details);
+        return new HealthReport(isUp, details).and(ProjectionHealth.progress(client));
     }
 
     private List<String> problems(String group, List<GroupMember> members) {

@@ -43,7 +43,7 @@ record HandlerParameters(
         boolean isTyped = event != RecordedEvent.class;
         boolean takesRecorded = isTyped && !isBatch && take(RecordedEvent.class, rest);
         boolean takesDelivery = take(Delivery.class, rest);
-        return rest.isEmpty() && (!isTyped || isTypedEvent(event))
+        return rest.isEmpty() && (!isTyped || EventTypes.hasFamily(event))
                 ? Optional.of(new HandlerParameters(event, isBatch, takesRecorded, takesDelivery))
                 : Optional.empty();
     }
@@ -51,10 +51,6 @@ record HandlerParameters(
     /// Kotlin compiles a parameter `List<Event>` to `List<? extends Event>`.
     private static Type withoutWildcard(Type element) {
         return element instanceof WildcardType wildcard ? wildcard.getUpperBounds()[0] : element;
-    }
-
-    private static boolean isTypedEvent(Class<?> type) {
-        return EventTypes.isEventClass(type) && !sealedAbove(type).isEmpty();
     }
 
     private static boolean take(Class<?> type, List<Type> rest) {
@@ -66,42 +62,11 @@ record HandlerParameters(
     }
 
     /// {@return the sealed interface with all events that the group may get} The handler is called
-    /// for those that fit its parameter. It is the nearest one whose types the application has
-    /// declared, or else the farthest valid one.
+    /// for those that fit its parameter.
     ///
     /// @throws IllegalArgumentException if none is valid
     Class<?> root(Predicate<Class<?>> isDeclared) {
-        List<Class<?>> candidates = sealedAbove(event);
-        return candidates.stream()
-                .filter(isDeclared)
-                .findFirst()
-                .or(() ->
-                        candidates.stream()
-                                .filter(HandlerParameters::isValid)
-                                .reduce((near, far) -> far))
-                .orElseGet(() -> EventTypes.of(candidates.get(0)).root());
-    }
-
-    private static boolean isValid(Class<?> sealed) {
-        try {
-            EventTypes.of(sealed);
-            return true;
-        } catch (IllegalArgumentException e) {
-            return false;
-        }
-    }
-
-    /// {@return a type if it is sealed, and the sealed types above it, nearest first}
-    private static List<Class<?>> sealedAbove(Class<?> type) {
-        List<Class<?>> all = new ArrayList<>(List.of(type));
-        for (int i = 0; i < all.size(); i++) {
-            Arrays.stream(all.get(i).getInterfaces()).filter(Class::isSealed).forEach(all::add);
-            Class<?> parent = all.get(i).getSuperclass();
-            if (parent != null && parent.isSealed()) {
-                all.add(parent);
-            }
-        }
-        return all.stream().filter(Class::isSealed).toList();
+        return EventTypes.familyOf(event, isDeclared);
     }
 
     /// @param recorded null for a batch

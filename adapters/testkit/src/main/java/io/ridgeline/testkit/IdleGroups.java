@@ -7,6 +7,8 @@ import io.ridgeline.client.Position;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.RidgelineException;
 import io.ridgeline.client.Source;
+import io.ridgeline.client.projection.ProjectionStatus;
+import io.ridgeline.client.projection.ReadModel;
 import io.ridgeline.testkit.internal.Deadline;
 import java.time.Duration;
 import java.util.List;
@@ -18,11 +20,14 @@ final class IdleGroups {
     private static final Duration SLICE = Duration.ofMillis(250);
 
     private final RidgelineClient client;
+    private final List<RidgelineClient> attached;
     private final Duration timeout;
     private final Deadline deadline;
     private String obstacle = "";
 
-    IdleGroups(RidgelineClient client, Duration timeout) {
+    /// @param attached the clients whose projections must be ready, too
+    IdleGroups(RidgelineClient client, List<RidgelineClient> attached, Duration timeout) {
+        this.attached = attached;
         this.client = client;
         this.timeout = timeout;
         deadline = new Deadline(timeout);
@@ -38,6 +43,11 @@ final class IdleGroups {
     }
 
     private boolean areIdle() {
+        // A parked event keeps a projection from becoming ready, and is the better explanation.
+        List<GroupStatus> unused = groups();
+        if (!areProjectionsReady()) {
+            return false;
+        }
         Position end = client.end(Source.all());
         if (!groups().stream().allMatch(this::hasCaughtUp)) {
             return false;
@@ -51,6 +61,24 @@ final class IdleGroups {
         }
         obstacle = "events are still being appended";
         return end.equals(client.end(Source.all()));
+    }
+
+    /// A projection may not have joined its group yet, or may be about to go back in it.
+    ///
+    /// @throws AssertionError if one has stopped
+    private boolean areProjectionsReady() {
+        for (RidgelineClient each : attached) {
+            for (ReadModel model : ReadModel.startedBy(each)) {
+                ProjectionStatus status = model.status();
+                if (status.state() == ProjectionStatus.State.STOPPED) {
+                    throw new AssertionError(model + " has " + status);
+                } else if (status.state() != ProjectionStatus.State.RUNNING) {
+                    obstacle = model + " is " + status;
+                    return false;
+                }
+            }
+        }
+        return true;
     }
 
     /// @throws AssertionError if one has parked an event

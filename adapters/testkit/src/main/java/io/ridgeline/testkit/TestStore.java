@@ -127,8 +127,8 @@ public final class TestStore implements AutoCloseable {
     }
 
     /// Waits until every consumer group has handled all its events, including those that handlers
-    /// append meanwhile. It knows nothing of plain subscriptions, or of work that a handler leaves
-    /// to another thread.
+    /// append meanwhile, and the projections of all attached clients are ready. It knows nothing of
+    /// plain subscriptions, or of work that a handler leaves to another thread.
     ///
     /// @throws AssertionError at once if a group has parked an event, is paused or has stopped, and
     ///   after the timeout if one is still behind. The message names the group and the cause
@@ -136,7 +136,7 @@ public final class TestStore implements AutoCloseable {
         if (timeout.isNegative() || timeout.isZero()) {
             throw new IllegalArgumentException("the timeout " + timeout + " is not positive");
         }
-        new IdleGroups(client, timeout).await();
+        new IdleGroups(client, clients, timeout).await();
     }
 
     /// {@return the clock of the nodes, in UTC, for the application} It runs like that of the
@@ -176,7 +176,8 @@ public final class TestStore implements AutoCloseable {
     /// no events, groups, schemas or rules, and its clock is that of the system again.
     ///
     /// The [attached][#attach] clients [start afresh][RidgelineClient#startAfresh]: their caches
-    /// are empty, their subscriptions begin at the first event, and their members join new groups.
+    /// and the tables of their projections are empty, their subscriptions begin at the first event,
+    /// and their members join new groups.
     ///
     /// @throws IllegalStateException if a handler does not end, or if the store has a
     ///   [folder][Builder#folder] whose data is to be kept

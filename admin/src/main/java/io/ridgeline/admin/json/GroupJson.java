@@ -3,6 +3,7 @@ package io.ridgeline.admin.json;
 import io.ridgeline.client.GroupStatus;
 import io.ridgeline.client.ParkedStream;
 import io.ridgeline.client.Source;
+import io.ridgeline.client.projection.ProjectionVersion;
 import java.time.Duration;
 import java.util.Locale;
 
@@ -44,6 +45,13 @@ public final class GroupJson {
     /// {@return a group with its members}
     public static JsonFields of(GroupStatus group) {
         return summary(group).put("members", group.members(), GroupJson::of);
+    }
+
+    /// {@return the group of a projection's version, with the name and the number of that}
+    public static JsonFields of(ProjectionVersion version) {
+        return summary(version.group())
+                .put("projection", version.name())
+                .put("version", version.version());
     }
 
     /// {@return `shared`, `exclusive` or `by-event`}

@@ -33,5 +33,11 @@ public final class ReservedNames {
     /// The type of the placeholders for events that a recovery has given up.
     public static final String GIVEN_UP_TYPE = "$given-up";
 
+    /// The type of the placeholders for trimmed events, which members of groups can ask for.
+    public static final String TRIMMED_TYPE = "$trimmed";
+
+    /// The label in which the group of a projection has the name of that.
+    public static final String PROJECTION_LABEL = "projection";
+
     private ReservedNames() {}
 }

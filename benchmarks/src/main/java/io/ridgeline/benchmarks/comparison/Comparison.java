@@ -48,6 +48,7 @@ public final class Comparison implements Callable<Integer> {
                     Map.entry("--writes", List.of("--seconds", "--warm-up", "--previous")),
                     Map.entry("--order", List.of("--seconds", "--previous")),
                     Map.entry("--groups", List.of("--seconds")),
+                    Map.entry("--projections", List.of()),
                     Map.entry("--snapshots", List.of("--seconds")),
                     Map.entry("--kurrentdb", List.of()),
                     Map.entry("--bulk", List.of("--seconds")),
@@ -219,6 +220,11 @@ public final class Comparison implements Callable<Integer> {
     boolean onlyGroups;
 
     @Option(
+            names = "--projections",
+            description = "Only measure the rebuild of projections. Prints a table.")
+    boolean onlyProjections;
+
+    @Option(
             names = "--http",
             description = "Only compare appends over HTTP with the Java client. Prints a table.")
     boolean onlyHttp;
@@ -358,6 +364,9 @@ public final class Comparison implements Callable<Integer> {
         if (onlyGroups) {
             inNewFolder((_, folder) ->
                     System.out.print(new GroupsTable(root, folder, seconds).measure()));
+        }
+        if (onlyProjections) {
+            inNewFolder((_, folder) -> System.out.print(ProjectionsTable.measure(root, folder)));
         }
         if (onlyHttp) {
             inNewFolder((_, folder) ->

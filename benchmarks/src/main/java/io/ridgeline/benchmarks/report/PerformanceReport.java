@@ -39,6 +39,7 @@ public final class PerformanceReport {
                     new Section("snapshots", "--snapshots --seconds 2", null),
                     new Section("kurrentdb", "--kurrentdb", null),
                     new Section("groups", "--groups --seconds 2", null),
+                    new Section("projections", "--projections", null),
                     new Section(
                             "faults",
                             "--faults --seconds 20 --warm-up 45",

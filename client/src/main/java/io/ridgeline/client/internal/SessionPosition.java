@@ -53,7 +53,7 @@ public final class SessionPosition {
     }
 
     /// {@return the cluster of this client}
-    ClusterIdentity cluster() {
+    public ClusterIdentity cluster() {
         return cluster;
     }
 

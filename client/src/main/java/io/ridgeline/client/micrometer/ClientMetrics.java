@@ -10,6 +10,8 @@ import io.ridgeline.client.ClientObserver;
 import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RidgelineClient;
+import io.ridgeline.client.projection.ProjectionStatus;
+import io.ridgeline.client.projection.ReadModel;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -33,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 /// | `batches` | timer of the handlers | `kind`: `group` or `subscription`; `name`; `outcome`: `OK` or `FAILED` |
 /// | `batches.events` | counter | `kind`, `name`, `outcome` |
 /// | `delay` | timer, from the commit of a batch's last event until it is handled | `kind`, `name` |
+/// | `projections` | gauge, the number of projections in a state | `state`: a [ProjectionStatus.State] |
 public final class ClientMetrics implements MeterBinder {
     private static final String PREFIX = "ridgeline.client.";
 
@@ -48,7 +51,20 @@ public final class ClientMetrics implements MeterBinder {
         Gauge.builder(PREFIX + "appends.pending", client, RidgelineClient::appendsInFlight)
                 .description("Appends that are queued or unanswered")
                 .register(registry);
+        for (ProjectionStatus.State state : ProjectionStatus.State.values()) {
+            Gauge.builder(PREFIX + "projections", client, measured -> projections(measured, state))
+                    .description("Projections of this instance")
+                    .tag("state", state.name())
+                    .register(registry);
+        }
         client.observe(new Recorder(registry));
+    }
+
+    private static double projections(RidgelineClient client, ProjectionStatus.State state) {
+        return (double)
+                ReadModel.startedBy(client).stream()
+                        .filter(model -> model.status().state() == state)
+                        .count();
     }
 
     /// The duration of one kind of operation, and the number of its events.

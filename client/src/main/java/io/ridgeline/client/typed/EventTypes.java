@@ -4,6 +4,8 @@ import io.ridgeline.client.Query;
 import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.Tag;
 import io.ridgeline.client.Upcasters;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
@@ -11,9 +13,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The records of a sealed interface, as types of events. Immutable and thread-safe.
@@ -62,6 +66,52 @@ public final class EventTypes<E> {
     /// records, abstract sealed types, and the final classes and objects of Kotlin.
     public static boolean isEventClass(Class<?> type) {
         return RecordType.accepts(type) || Shape.isChoice(type);
+    }
+
+    /// {@return whether a class is a sealed interface, or a record of one}
+    public static boolean hasFamily(Class<?> type) {
+        return isEventClass(type) && !sealedAbove(type).isEmpty();
+    }
+
+    /// {@return the sealed interface under which a handler of one record, or of a part of the
+    /// hierarchy, reads events} It is the nearest one whose types the application has declared, or
+    /// else the farthest valid one.
+    ///
+    /// @throws IllegalArgumentException if none is valid
+    public static Class<?> familyOf(Class<?> event, Predicate<Class<?>> isDeclared) {
+        List<Class<?>> candidates = sealedAbove(event);
+        if (candidates.isEmpty()) {
+            throw new IllegalArgumentException(
+                    event.getName() + " is neither a sealed interface nor a record of one");
+        }
+        return candidates.stream()
+                .filter(isDeclared)
+                .findFirst()
+                .or(() ->
+                        candidates.stream().filter(EventTypes::isValid).reduce((near, far) -> far))
+                .orElseGet(() -> of(candidates.get(0)).root());
+    }
+
+    private static boolean isValid(Class<?> sealed) {
+        try {
+            of(sealed);
+            return true;
+        } catch (IllegalArgumentException e) {
+            return false;
+        }
+    }
+
+    /// {@return a type if it is sealed, and the sealed types above it, nearest first}
+    private static List<Class<?>> sealedAbove(Class<?> type) {
+        List<Class<?>> all = new ArrayList<>(List.of(type));
+        for (int i = 0; i < all.size(); i++) {
+            Arrays.stream(all.get(i).getInterfaces()).filter(Class::isSealed).forEach(all::add);
+            Class<?> parent = all.get(i).getSuperclass();
+            if (parent != null && parent.isSealed()) {
+                all.add(parent);
+            }
+        }
+        return all.stream().filter(Class::isSealed).toList();
     }
 
     private static void collect(Class<?> type, Map<String, RecordType> byName) {
@@ -162,6 +212,11 @@ public final class EventTypes<E> {
     /// {@return the types of all records, sorted}
     public Set<String> names() {
         return Collections.unmodifiableSet(byName.keySet());
+    }
+
+    /// {@return the record for a type; empty if it has none}
+    public Optional<Class<?>> recordOf(String type) {
+        return Optional.ofNullable(byName.get(type)).map(RecordType::record);
     }
 
     /// {@return a query for the events of some records}

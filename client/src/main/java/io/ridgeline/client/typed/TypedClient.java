@@ -85,6 +85,18 @@ public final class TypedClient {
                         : EventTypes.of(sealed).inheriting(declared.values()));
     }
 
+    /// {@return the events of the [family][EventTypes#familyOf] of a record or a sealed interface}
+    ///
+    /// @throws IllegalArgumentException if it has none
+    public TypedEvents<?> familyOf(Class<?> event) {
+        return events(EventTypes.familyOf(event, this::isDeclared));
+    }
+
+    /// {@return its mapping}
+    public JsonMapping mapping() {
+        return json;
+    }
+
     /// {@return whether this client was given the types of a sealed interface}
     public boolean isDeclared(Class<?> sealed) {
         return declared.containsKey(sealed);

@@ -47,6 +47,11 @@ public record GroupSettings(
         return mode != Mode.EXCLUSIVE && mode != Mode.SHARED;
     }
 
+    /// {@return whether positions in a member's database can describe its progress}
+    public boolean allowsPositions() {
+        return mode == Mode.SHARED || (mode == Mode.EXCLUSIVE && parkedMax == 1);
+    }
+
     /// {@return whether the events of one stream fall into different ranges}
     public boolean spreadsStreams() {
         return mode == Mode.BY_EVENT || mode == Mode.BY_EVENT_SINGLE;

@@ -1,16 +1,21 @@
 package com.example.cart;
 
-import io.ridgeline.client.RidgelineClient;
-import io.ridgeline.client.Source;
+import io.ridgeline.adapter.projection.On;
+import io.ridgeline.adapter.projection.OnErased;
+import io.ridgeline.adapter.projection.Projection;
+import io.ridgeline.adapter.projection.ReadModels;
+import io.ridgeline.client.RecordedEvent;
+import io.ridgeline.client.projection.Erased;
+import io.ridgeline.client.projection.ReadModel;
 import io.ridgeline.client.typed.TypedAggregates;
 import io.ridgeline.client.typed.TypedClient;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
-import org.slf4j.LoggerFactory;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.http.HttpStatus;
+import org.springframework.jdbc.core.simple.JdbcClient;
+import org.springframework.stereotype.Component;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
@@ -29,23 +34,35 @@ public class Shop {
             return List.of(new CheckedOut());
         }
     }
+    @Component @Projection(name = "popular", streamPrefixes = "cart-", tables = "popular.sql")
+    record Popular(JdbcClient db) {
+        @On void on(ItemAdded event, RecordedEvent stored) {
+            db.sql("INSERT INTO added VALUES (?, ?, ?)").params(stored.stream(), stored.version(), event.item()).update();
+        }
+        @OnErased void on(Erased notice) {
+            notice.versions().forEach(erased -> db.sql("DELETE FROM added WHERE cart = ? AND version BETWEEN ? AND ?")
+                    .params(notice.stream(), erased.first(), erased.last()).update());
+        }
+    }
     private final TypedAggregates<Cart, Event> carts;
-    private final Map<String, Integer> popular = new ConcurrentHashMap<>();
+    private final ReadModel popular;
 
-    Shop(RidgelineClient client, TypedClient typed) {
-        var events = typed.events(Event.class);
-        carts = events.aggregates(new Cart(0), Cart::apply).build();
-        client.subscribe(Source.all()).streamPrefix("cart-").start(events.forSubscription((event, stored) -> {
-            if (event instanceof ItemAdded added) popular.merge(added.item(), 1, Integer::sum);
-        })).done().whenComplete((none, e) -> LoggerFactory.getLogger(Shop.class).warn("the projection has ended", e));
+    Shop(TypedClient typed, ReadModels models) {
+        carts = typed.events(Event.class).aggregates(new Cart(0), Cart::apply).build();
+        popular = models.of(Popular.class);
     }
     @PostMapping("/carts/{id}/items/{item}") Cart add(@PathVariable String id, @PathVariable String item) {
-        return carts.execute("cart-" + id, cart -> List.of(new ItemAdded(item))).state();
+        var result = carts.execute("cart-" + id, cart -> List.of(new ItemAdded(item)));
+        popular.after(result.position());   // the next query sees this item
+        return result.state();
     }
     @PostMapping("/carts/{id}/checkout") void checkOut(@PathVariable String id) {
         carts.execute("cart-" + id, Cart::checkOut);
     }
-    @GetMapping("/popular") Map<String, Integer> popular() { return popular; }
+    @GetMapping("/popular") List<Map<String, Integer>> popular() {
+        return popular.query("SELECT item, count(*) FROM added GROUP BY item ORDER BY 2 DESC, 1",
+                row -> Map.of(row.getString(1), row.getInt(2)));
+    }
 
     public static void main(String[] args) { SpringApplication.run(Shop.class, args); }
 }

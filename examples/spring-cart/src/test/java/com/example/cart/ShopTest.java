@@ -1,21 +1,20 @@
 package com.example.cart;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
+import io.ridgeline.client.Erase;
 import io.ridgeline.client.typed.EventContract;
 import io.ridgeline.client.typed.TypedClient;
 import io.ridgeline.testkit.RidgelineTest;
 import io.ridgeline.testkit.TestStore;
 import java.nio.file.Path;
-import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.test.web.servlet.assertj.MockMvcTester;
 import org.springframework.web.context.WebApplicationContext;
 
-/// The whole application on a real node. Each test begins with an empty store.
+/// The whole application on a real node. Each test begins with an empty store, and empty tables.
 @SpringBootTest
 @RidgelineTest
 class ShopTest {
@@ -32,8 +31,18 @@ class ShopTest {
         assertThat(http.post().uri("/carts/7/checkout")).hasStatusOk();
         assertThat(http.post().uri("/carts/7/checkout")).hasStatus(409);
 
-        await().atMost(Duration.ofMinutes(1))
-                .untilAsserted(() -> assertThat(http.get().uri("/popular")).bodyJson().extractingPath("$.tea").isEqualTo(2));
+        assertThat(http.get().uri("/popular")).hasBodyTextEqualTo("[{\"tea\":2}]");
+    }
+
+    @Test
+    void anErasureReachesTheProjection(TestStore store) {
+        assertThat(http.post().uri("/carts/7/items/tea")).hasStatusOk();
+        assertThat(http.post().uri("/carts/8/items/jam")).hasStatusOk();
+
+        store.client().erasures().erase(Erase.stream("cart-7"));
+        store.awaitIdle();
+
+        assertThat(http.get().uri("/popular")).hasBodyTextEqualTo("[{\"jam\":1}]");
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.client.GroupStatus;
 import io.ridgeline.client.Groups;
 import io.ridgeline.client.RidgelineClient;
+import io.ridgeline.client.projection.ProjectionVersion;
 import java.util.Comparator;
 import java.util.List;
 
@@ -16,9 +17,9 @@ final class GroupQueries {
 
     private GroupQueries() {}
 
-    /// {@return the groups with a prefix, and their number} If there are too many, those with
-    /// parked streams or the largest lag are kept. They are sorted by name, so that rows stay in
-    /// place.
+    /// {@return the groups with a prefix, their number, and the projections among them} If there
+    /// are too many, those with parked streams or the largest lag are kept. They are sorted by
+    /// name, so that rows stay in place.
     static JsonFields groups(RidgelineClient client, Parameters parameters) {
         List<GroupStatus> all =
                 client.groups().list().stream()
@@ -34,6 +35,16 @@ final class GroupQueries {
                                 .limit(GROUPS_MAX)
                                 .sorted(Comparator.comparing(GroupStatus::name))
                                 .map(GroupJson::summary)
+                                .toList())
+                .put(
+                        "projections",
+                        all.stream()
+                                .flatMap(group -> ProjectionVersion.of(group).stream())
+                                .sorted(
+                                        Comparator.comparing(ProjectionVersion::name)
+                                                .thenComparing(ProjectionVersion::version))
+                                .limit(GROUPS_MAX)
+                                .map(GroupJson::of)
                                 .toList())
                 .put("total", all.size());
     }

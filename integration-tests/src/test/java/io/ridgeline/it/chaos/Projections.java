@@ -2,6 +2,7 @@ package io.ridgeline.it.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.zaxxer.hikari.HikariDataSource;
 import io.ridgeline.client.Append;
 import io.ridgeline.client.EventData;
 import io.ridgeline.client.IndeterminateException;
@@ -35,7 +36,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.NullMarked;
-import org.postgresql.ds.PGSimpleDataSource;
 
 /// Runs four instances of the example `postgres-projection` beside writers, and kills, freezes and
 /// stops them. Meanwhile, a partition is split and a stream is trimmed. In the end, its tables must
@@ -47,7 +47,7 @@ final class Projections implements AutoCloseable {
     private static final int ACCOUNTS = 40;
     private static final int MEANINGFUL_COUNT = 100;
     private static final String TRIMMED = "account-trimmed";
-    private static final List<String> GROUPS = List.of("type-totals", "account-totals");
+    private static final List<String> GROUPS = List.of("type-totals.v1", "account-totals.v1");
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 
     private final TestDatabase server;
@@ -68,11 +68,7 @@ final class Projections implements AutoCloseable {
         database = TestDatabase.with(server.newSettings(), "schema", "public");
         String url = database.get("url") + "?user=" + database.get("username");
         example =
-                new Example(
-                                "postgres-projection",
-                                folder,
-                                PGSimpleDataSource.class,
-                                NullMarked.class)
+                new Example("postgres-projection", folder, HikariDataSource.class, NullMarked.class)
                         .command("com.example.totals.Main", addresses, url);
         client = RidgelineClient.connect(addresses);
         Stream.generate(example::start).limit(INSTANCES).forEach(instances::add);
@@ -130,12 +126,14 @@ final class Projections implements AutoCloseable {
         appends.incrementAndGet();
     }
 
-    /// Whether the groups get the trimmed events is a race, so they have no amount.
+    /// Whether the jobs get the trimmed events is a race. A projection that is catching up would
+    /// refuse to go on without them.
     private void splitAndTrim(int partitions) {
         for (int i = 0; i < 20; i++) {
             append(TRIMMED, 0);
         }
         append(TRIMMED, 7);
+        awaitProjections();
         eventually(() -> client.trim(TRIMMED).keepLast(1).send() != null);
         int ofGroups = Slots.slotOf("$groups") * partitions / Slots.COUNT;
         eventually(() -> {
@@ -166,6 +164,15 @@ final class Projections implements AutoCloseable {
         }
     }
 
+    private void awaitProjections() {
+        for (String group : GROUPS) {
+            eventually(() -> {
+                client.group(group).await(Position.START, PATIENCE);
+                return true;
+            });
+        }
+    }
+
     /// Ends the load, and checks the tables.
     void finish() throws Exception {
         eventually(() -> appends.get() >= MEANINGFUL_COUNT);
@@ -173,21 +180,16 @@ final class Projections implements AutoCloseable {
         for (Future<?> task : tasks) {
             task.get(2 * PATIENCE.toSeconds(), TimeUnit.SECONDS);
         }
-        for (String group : GROUPS) {
-            eventually(() -> {
-                client.group(group).await(Position.START, PATIENCE);
-                return true;
-            });
-        }
+        awaitProjections();
         assertThat(
                         TestDatabase.query(
                                 database,
-                                "SELECT string_agg(stream || '=' || amount, ', ' ORDER BY stream COLLATE \"C\") FROM account_total"))
+                                "SELECT string_agg(name || '=' || amount, ', ' ORDER BY name COLLATE \"C\") FROM account_totals_v1.total"))
                 .isEqualTo(
                         amounts.entrySet().stream()
                                 .map(Object::toString)
                                 .collect(Collectors.joining(", ")));
-        assertThat(TestDatabase.query(database, "SELECT amount FROM type_total"))
+        assertThat(TestDatabase.query(database, "SELECT amount FROM type_totals_v1.total"))
                 .isEqualTo(
                         Long.toString(amounts.values().stream().mapToLong(Long::longValue).sum()));
         eventually(() -> jobs.drain(client, PATIENCE));

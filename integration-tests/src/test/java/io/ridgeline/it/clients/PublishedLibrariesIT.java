@@ -127,7 +127,7 @@ class PublishedLibrariesIT {
                 XmlFile.read(
                         application.resolve(
                                 "target/surefire-reports/TEST-com.example.cart.ShopTest.xml"));
-        assertThat(report.texts("//testcase[not(skipped)]/@name")).hasSize(3);
+        assertThat(report.texts("//testcase[not(skipped)]/@name")).hasSize(4);
         assertThat(report.texts("//property[@name='java.specification.version']/@value"))
                 .containsExactly(Integer.toString(java == 17 ? 17 : Runtime.version().feature()));
         assertThat(report.texts("//property[@name='surefire.test.class.path']/@value"))

@@ -21,6 +21,7 @@ import io.ridgeline.client.RetentionRule;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.SchemaDefinition;
 import io.ridgeline.client.Source;
+import io.ridgeline.client.projection.ReadModel;
 import io.ridgeline.it.process.Browser;
 import io.ridgeline.it.process.Cli;
 import io.ridgeline.it.process.Node;
@@ -32,9 +33,11 @@ import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
+import org.h2.jdbcx.JdbcDataSource;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -185,6 +188,39 @@ class ApplicationConsoleIT {
                         throw new IllegalStateException("the mail server refused the address");
                     }
                 });
+    }
+
+    @Test
+    void theGroupsShowEachProjectionWithItsVersions() {
+        JdbcDataSource database = new JdbcDataSource();
+        database.setUrl("jdbc:h2:mem:console;DB_CLOSE_DELAY=-1");
+        IntFunction<ReadModel> version =
+                number ->
+                        ReadModel.builder(client, database, "sales", number)
+                                .streamPrefix("sale-")
+                                .tablesSql("CREATE TABLE sales (id VARCHAR)")
+                                .onEvent((event, sql) ->
+                                        sql.batch("INSERT INTO sales VALUES (?)", event.stream()))
+                                .ignoreErasures()
+                                .build();
+        version.apply(1).start().close();
+        try (ReadModel current = version.apply(2).start()) {
+            current.after(
+                    client.append("sale-1").event("Sold", "{}").send().position(),
+                    Duration.ofMinutes(1));
+
+            Browser browser = open(admin, "groups?prefix=sales");
+
+            browser.awaitText(
+                    "main",
+                    "Projections",
+                    "sales\tv1\tneither running nor retired\t0\t1",
+                    "sales\tv2\tlive\t1\t0");
+            browser.screenshot("projections");
+        } finally {
+            Stream.of("sales.v1", "sales.v2")
+                    .forEach(group -> client.groups().delete(group, false));
+        }
     }
 
     @Test

@@ -2,13 +2,17 @@ package io.ridgeline.simulation.group;
 
 import io.ridgeline.engine.group.GroupSettings;
 import io.ridgeline.engine.group.dispatch.Batch;
+import io.ridgeline.engine.group.dispatch.Dispatcher;
 import io.ridgeline.spi.event.StreamKey;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 
 /// The definition of a group, and the handler and database that its members share.
 final class Application {
@@ -28,6 +32,9 @@ final class Application {
     /// The ordinals of the events that were erased after their dispatcher had read them.
     final Set<Long> erased = new HashSet<>();
 
+    /// The payloads for those of them that count as trimmed, at members that ask for placeholders.
+    final Map<Long, byte[]> placeholders = new HashMap<>();
+
     /// The time that the handler takes for a batch.
     ToLongFunction<List<Delivered>> nanos = _ -> 1_000_000;
 
@@ -40,6 +47,12 @@ final class Application {
     long generation;
     long position = -1;
 
+    /// The database of members that store the positions of ranges instead.
+    @Nullable RangeDatabase ranges;
+
+    /// The ordinals that operators have tried to skip.
+    final Set<Long> skipped = new HashSet<>();
+
     Application(
             String name,
             GroupSettings settings,
@@ -49,6 +62,13 @@ final class Application {
         this.settings = settings;
         this.storesPosition = storesPosition;
         this.filter = filter;
+    }
+
+    Dispatcher.Positions positions() {
+        if (ranges != null) {
+            return Dispatcher.Positions.RANGES;
+        }
+        return storesPosition ? Dispatcher.Positions.ORDINAL : Dispatcher.Positions.NONE;
     }
 
     /// {@return whether its events are handled in the cluster order}

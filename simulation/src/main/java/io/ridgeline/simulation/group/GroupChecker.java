@@ -430,6 +430,10 @@ final class GroupChecker {
     /// handled}
     List<StreamKey> unfinished(Group group) {
         Run run = run(group);
+        RangeDatabase database = run.application.ranges;
+        if (database != null && !database.unfinished().isEmpty()) {
+            return database.unfinished();
+        }
         return cluster.streams().stream()
                 .filter(stream -> {
                     List<Long> ordinals = cluster.ordinals(stream);

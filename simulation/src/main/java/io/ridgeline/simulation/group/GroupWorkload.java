@@ -30,6 +30,7 @@ public final class GroupWorkload {
     private final GroupCluster cluster;
     private final SeededRandom random;
     private final SeededRandom modes;
+    private final SeededRandom databases;
     private final List<Application> applications = new ArrayList<>();
     private final List<SimMember> members = new ArrayList<>();
 
@@ -41,10 +42,12 @@ public final class GroupWorkload {
             SeededRandom random,
             Coverage coverage,
             long faultNanos,
-            int events) {
+            int events,
+            double rangesChance) {
         this.cluster = cluster;
         this.random = random;
         modes = random.split("modes", 0);
+        databases = random.split("databases", 0);
         groups = new SimGroups(cluster, network(random), random.split("groups", 0), coverage);
         groups.beginFaults();
         if (random.chance(0.5)) {
@@ -55,8 +58,12 @@ public final class GroupWorkload {
         }
         for (int left = random.between(1, 2); left > 0; left--) {
             Application application = application("g" + left);
+            if (application.settings.allowsPositions() && databases.chance(rangesChance)) {
+                application = withRanges(application, faultNanos);
+            }
+            Application added = application;
             applications.add(application);
-            schedule(random.between(1, 3), faultNanos / 4, () -> addMember(application));
+            schedule(random.between(1, 3), faultNanos / 4, () -> addMember(added));
         }
         for (int left = random.chance(0.1) ? 3 : 0; left > 0; left--) {
             ballast.add(
@@ -99,7 +106,8 @@ public final class GroupWorkload {
                 random,
                 cluster.coverage(),
                 cluster.plan().faultNanos(),
-                random.between(20, 150));
+                random.between(20, 150),
+                0);
     }
 
     /// Runs groups for up to a minute of faults on a model of the cluster.
@@ -113,7 +121,12 @@ public final class GroupWorkload {
         model.injectFaults(faultNanos);
         GroupWorkload workload =
                 new GroupWorkload(
-                        model, random, coverage, faultNanos, (int) random.logUniform(20, 2_000));
+                        model,
+                        random,
+                        coverage,
+                        faultNanos,
+                        (int) random.logUniform(20, 2_000),
+                        0.4);
         model.runUntil(faultNanos);
         workload.requireEverythingHandled(() -> model.runUntil(model.queue().now() + SECOND));
     }
@@ -172,6 +185,27 @@ public final class GroupWorkload {
                                 ? MILLI
                                 : random.logUniform(
                                         MILLI / 10, random.chance(0.02) ? 12 * SECOND : nanosMax);
+        return application;
+    }
+
+    /// {@return the same application with a database for its ranges, which is restored at times}
+    private Application withRanges(Application plain, long faultNanos) {
+        Application application = new Application(plain.name, plain.settings, true, plain.filter);
+        application.fails = plain.fails;
+        application.nanos = plain.nanos;
+        RangeDatabase database = new RangeDatabase(groups, application);
+        application.ranges = database;
+        for (int left = databases.between(0, 2); left > 0; left--) {
+            long backupAt = databases.between(0L, faultNanos);
+            long restoreAt = databases.between(backupAt, faultNanos);
+            cluster.queue()
+                    .at(
+                            backupAt,
+                            () -> {
+                                RangeDatabase.Content backup = database.backUp();
+                                cluster.queue().at(restoreAt, () -> database.restore(backup));
+                            });
+        }
         return application;
     }
 

@@ -133,7 +133,7 @@ final class SimGroups implements SimNetwork.Receiver {
                 application,
                 members++,
                 node,
-                new Dispatcher.Options(batches, batchEvents, application.storesPosition));
+                new Dispatcher.Options(batches, batchEvents, application.positions()));
     }
 
     SimSession register(SimSession session) {
@@ -186,6 +186,7 @@ final class SimGroups implements SimNetwork.Receiver {
                         group.unpark(streams, skips);
                         if (skips) {
                             checker.onSkipping(group, streams);
+                            streams.forEach(each -> application.skipped.add(each.ordinal()));
                         }
                     }
                 });

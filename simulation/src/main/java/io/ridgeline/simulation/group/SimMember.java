@@ -3,10 +3,13 @@ package io.ridgeline.simulation.group;
 import io.ridgeline.engine.group.Report;
 import io.ridgeline.engine.group.dispatch.Batch;
 import io.ridgeline.engine.group.dispatch.Dispatcher;
+import io.ridgeline.engine.group.dispatch.RangePosition;
 import io.ridgeline.engine.group.leader.Group;
 import io.ridgeline.simulation.time.EventQueue;
 import io.ridgeline.simulation.time.SeededRandom;
 import java.util.List;
+import java.util.Objects;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /// An instance of an application. It joins again whenever it loses its call.
@@ -30,6 +33,7 @@ final class SimMember {
     private boolean isClosing;
     private boolean isDead;
     private boolean isConfused;
+    private boolean isCaughtUp;
 
     /// @param node the node for its first call
     SimMember(
@@ -83,6 +87,8 @@ final class SimMember {
             } else if (!call.isRunning()
                     || (groups.cluster().isPaused(call.node()) && random.chance(0.15))) {
                 giveUp();
+            } else if (application.ranges != null && application.ranges.wasRestored(call.rows)) {
+                leave(call);
             } else {
                 call.heartbeat();
             }
@@ -164,19 +170,56 @@ final class SimMember {
             if (assigned.needsPosition()) {
                 queue.after(
                         random.logUniform(100_000, 300_000_000),
-                        () -> run(() -> takePosition(call, assigned.generation())));
+                        () -> run(() -> takePositions(call, assigned)));
             }
         });
     }
 
-    private void takePosition(SimSession call, long generation) {
-        if (generation >= application.generation) {
+    private void takePositions(SimSession call, Dispatcher.Share assigned) {
+        RangeDatabase database = application.ranges;
+        long generation = assigned.generation();
+        if (database != null && database.wasRestored(call.rows)) {
+            leave(call);
+        } else if (database != null) {
+            assigned.awaited().forEach(range -> database.take(range, call.rows));
+            call.resume(
+                    assigned.awaited().stream()
+                            .map(range ->
+                                    new Dispatcher.Resume(
+                                            range.range(),
+                                            range.generation(),
+                                            OptionalLong.of(database.row(range.range()).ordinal())))
+                            .toList());
+        } else if (generation >= application.generation) {
             application.generation = generation;
-            call.resume(generation, application.position);
+            call.resume(
+                    List.of(
+                            new Dispatcher.Resume(
+                                    0, generation, OptionalLong.of(application.position))));
         } else {
-            call.close();
-            onEnded(call);
+            leave(call);
         }
+    }
+
+    private void leave(SimSession call) {
+        call.close();
+        onEnded(call);
+    }
+
+    void onPositions(SimSession call, List<RangePosition> positions) {
+        run(() -> {
+            RangeDatabase database = Objects.requireNonNull(application.ranges);
+            if (!groups.hasFaults() || random.chance(0.5)) {
+                positions.forEach(position -> database.store(position, call.rows));
+            }
+            isCaughtUp =
+                    !positions.isEmpty() && positions.stream().allMatch(RangePosition::isCaughtUp);
+        });
+    }
+
+    /// {@return whether it was last told that all its ranges have caught up}
+    boolean isCaughtUp() {
+        return isCaughtUp;
     }
 
     void onBatch(SimSession call, Batch batch, List<Delivered> events) {
@@ -200,7 +243,16 @@ final class SimMember {
         int handled = 0;
         String error = null;
         while (handled < end && error == null) {
-            error = handle(events.get(handled), batch.generation());
+            Delivered event = events.get(handled);
+            error = handle(event, batch.generation());
+            if (error == null && application.ranges != null) {
+                if (!application.ranges.commit(event, batch.places().get(handled), call.rows)) {
+                    running--;
+                    leave(call);
+                    return;
+                }
+                groups.checker().onAcknowledged(event);
+            }
             handled += error == null ? 1 : 0;
         }
         groups.coverage().count(uses(call) ? "group.answers" : "group.lateAnswers");
@@ -224,7 +276,7 @@ final class SimMember {
         if (isBroken || application.fails.test(event)) {
             return "failed";
         }
-        if (application.storesPosition) {
+        if (application.positions() == Dispatcher.Positions.ORDINAL) {
             if (generation != application.generation) {
                 groups.coverage().count("group.fenced");
                 return "fenced";

@@ -6,6 +6,7 @@ import io.ridgeline.engine.group.Report;
 import io.ridgeline.engine.group.dispatch.Batch;
 import io.ridgeline.engine.group.dispatch.Dispatcher;
 import io.ridgeline.engine.group.dispatch.EventFeed;
+import io.ridgeline.engine.group.dispatch.RangePosition;
 import io.ridgeline.simulation.checker.Violation;
 import io.ridgeline.simulation.time.SeededRandom;
 import io.ridgeline.spi.event.StreamKey;
@@ -16,7 +17,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.OptionalLong;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +35,10 @@ final class SimSession implements Dispatcher.Host {
     private final Dispatcher dispatcher;
     private final Deque<Runnable> inputs = new ArrayDeque<>();
     private final Map<Long, List<Delivered>> unanswered = new HashMap<>();
+
+    /// The rows that the member has written during this call.
+    final Map<Integer, RangeDatabase.Row> rows = new HashMap<>();
+
     private long leaseEnd;
     private long stepAt = Long.MAX_VALUE;
     private long activity;
@@ -180,8 +184,8 @@ final class SimSession implements Dispatcher.Host {
         });
     }
 
-    void resume(long generation, long position) {
-        fromMember(() -> dispatcher.onResume(generation, OptionalLong.of(position)));
+    void resume(List<Dispatcher.Resume> positions) {
+        fromMember(() -> dispatcher.onResume(positions, now()));
     }
 
     /// Ends the call as the death of its process does.
@@ -225,6 +229,11 @@ final class SimSession implements Dispatcher.Host {
     }
 
     @Override
+    public void onPositions(List<RangePosition> positions) {
+        cluster.queue().after(latencyNanos, () -> member.onPositions(this, positions));
+    }
+
+    @Override
     public void onEnded(Dispatcher.Ending reason) {
         isLeaving = true;
         groups.coverage().count("group.ended." + reason);
@@ -242,6 +251,11 @@ final class SimSession implements Dispatcher.Host {
     }
 
     @Override
+    public long present() {
+        return cluster.clock(node);
+    }
+
+    @Override
     public long removals() {
         return member.application().erased.size();
     }
@@ -254,6 +268,11 @@ final class SimSession implements Dispatcher.Host {
     @Override
     public boolean isRemoved(StreamKey stream, long version, long ordinal) {
         return member.application().erased.contains(ordinal);
+    }
+
+    @Override
+    public byte @Nullable [] trimmedPlaceholder(StreamKey stream, long version, long ordinal) {
+        return member.application().placeholders.get(ordinal);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.ridgeline.simulation.scenario;
 
 import io.ridgeline.simulation.group.ByEventScripts;
 import io.ridgeline.simulation.group.GroupScripts;
+import io.ridgeline.simulation.group.RangeScripts;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -164,7 +165,33 @@ final class GroupScenarios {
                 byEvent(
                         "G13: a reset with a parked event",
                         ByEventScripts::resetWithParkedEvent,
-                        "QUEUE_REPLAYS_BY_EVENT"));
+                        "QUEUE_REPLAYS_BY_EVENT"),
+                ranges(
+                        "G18: a stream overtakes a failed one",
+                        RangeScripts::overtakeFailedStream,
+                        "RANGE_MARKS_OVERTAKING",
+                        "RANGE_WAITS_FOR_PARKED"),
+                ranges(
+                        "G18: the database is emptied",
+                        RangeScripts::emptyDatabase,
+                        "RANGE_UNPARKS_LACKING",
+                        "RANGE_REPEATS_HANDLED"),
+                ranges(
+                        "G7, G18: a skip without a member",
+                        RangeScripts::skipWithoutMember,
+                        "RANGE_KEEPS_SKIPS"),
+                ranges(
+                        "G18: events arrive during a catch-up",
+                        RangeScripts::catchUpSlowly,
+                        "RANGE_RENEWS_GOAL"),
+                ranges(
+                        "G19: an event is trimmed in the queue",
+                        RangeScripts::trimQueuedEvent,
+                        "GROUP_REPORTS_TRIMMED"));
+    }
+
+    private static Scenario ranges(String name, Consumer<RangeScripts> script, String... rules) {
+        return scenario(name, () -> script.accept(new RangeScripts()), rules);
     }
 
     private static Scenario byEvent(String name, Consumer<ByEventScripts> script, String... rules) {

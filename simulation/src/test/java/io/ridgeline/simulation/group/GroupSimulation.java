@@ -69,6 +69,8 @@ class GroupSimulation {
         assertThat(coverage.counts())
                 .containsKeys(
                         "group.committed",
+                        "group.overtakes",
+                        "group.databaseRestores",
                         "group.fenced",
                         "group.lateAnswers",
                         "group.snapshots",

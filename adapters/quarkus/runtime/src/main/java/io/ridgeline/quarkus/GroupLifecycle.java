@@ -81,7 +81,7 @@ public final class GroupLifecycle {
 
     /// A client proxy cannot forward every method, such as a package-private one of another
     /// package. Interceptors belong to the instance behind it.
-    private static GroupMethod.Invoker invoker(Object bean, Method method) {
+    static GroupMethod.Invoker invoker(Object bean, Method method) {
         return arguments -> GroupMethod.invoker(ClientProxy.unwrap(bean), method).invoke(arguments);
     }
 

@@ -11,4 +11,9 @@ public class GroupRecorder {
     public Supplier<GroupBeans> beans(Map<String, Class<?>> classes) {
         return () -> new GroupBeans(classes);
     }
+
+    /// {@return the supplier of the bean for projections, which run on groups}
+    public Supplier<ProjectionBeans> projections(Map<String, Class<?>> classes) {
+        return () -> new ProjectionBeans(classes);
+    }
 }

@@ -1,6 +1,7 @@
 package io.ridgeline.quarkus;
 
 import io.ridgeline.adapter.HealthReport;
+import io.ridgeline.adapter.ProjectionHealth;
 import io.ridgeline.client.RidgelineClient;
 import jakarta.inject.Singleton;
 import org.eclipse.microprofile.health.HealthCheck;
@@ -8,8 +9,8 @@ import org.eclipse.microprofile.health.HealthCheckResponse;
 import org.eclipse.microprofile.health.HealthCheckResponseBuilder;
 import org.eclipse.microprofile.health.Readiness;
 
-/// The readiness check `Ridgeline`, which is up while a node answers and is ready, and all members
-/// of consumer groups are connected.
+/// The readiness check `Ridgeline`, which is up while a node answers and is ready, all members of
+/// consumer groups are connected, and all projections can answer queries.
 @Readiness
 @Singleton
 public final class RidgelineHealthCheck implements HealthCheck {
@@ -23,7 +24,8 @@ public final class RidgelineHealthCheck implements HealthCheck {
 
     @Override
     public HealthCheckResponse call() {
-        HealthReport report = groups.addTo(HealthReport.of(client));
+        HealthReport report =
+                groups.addTo(HealthReport.of(client)).and(ProjectionHealth.readiness(client));
         HealthCheckResponseBuilder response =
                 HealthCheckResponse.named("Ridgeline").status(report.up());
         report.details().forEach(response::withData);

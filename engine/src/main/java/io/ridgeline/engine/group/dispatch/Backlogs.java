@@ -127,6 +127,28 @@ final class Backlogs implements Parking, EventFeed.Sink {
     }
 
     @Override
+    public void onResumed(OwnedRange range, long after) {
+        all.values().stream()
+                .filter(backlog -> backlog.range.equals(range))
+                .map(backlog -> backlog.state)
+                .filter(state -> !state.isParked() || state.after() != after)
+                .map(ParkedStream::stream)
+                .toList()
+                .forEach(this::remove);
+    }
+
+    @Override
+    public void onCommand(OwnedRange range, ParkedStream state) {
+        Backlog known = all.get(state.stream());
+        if (known != null && known.state.isParked() && known.state.ordinal() == state.ordinal()) {
+            put(range, state);
+        } else {
+            // The next report replaces the leader's state.
+            changes++;
+        }
+    }
+
+    @Override
     public boolean omits(StreamKey stream, long ordinal) {
         Backlog backlog = all.isEmpty() ? null : all.get(stream);
         return backlog != null && (!backlog.isJoined || ordinal <= backlog.floor);

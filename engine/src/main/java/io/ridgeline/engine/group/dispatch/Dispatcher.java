@@ -27,6 +27,9 @@ public final class Dispatcher {
     /// The time without a lease after which the member should try another node.
     private static final long PATIENCE_NANOS = 2 * GroupTimings.LEASE_NANOS;
 
+    /// The time between two lists of positions for a member that stores them.
+    private static final long POSITIONS_NANOS = 100_000_000;
+
     /// The node that the member is connected to.
     public interface Host {
         /// {@return the events of the group after an ordinal}
@@ -45,6 +48,9 @@ public final class Dispatcher {
         /// Tells the member its share.
         void onAssigned(Share share);
 
+        /// Tells a member with [Positions#RANGES] the positions that it may store.
+        void onPositions(List<RangePosition> positions);
+
         /// Ends the member's call. Not called after [Dispatcher#leave].
         void onEnded(Ending reason);
 
@@ -54,6 +60,9 @@ public final class Dispatcher {
 
         /// {@return the wall clock, in microseconds since 1970}
         long micros();
+
+        /// {@return the hybrid clock, as an ordinal}
+        long present();
 
         /// {@return a number that rises whenever an event may have been trimmed, skipped or erased}
         /// It is cheap.
@@ -65,6 +74,10 @@ public final class Dispatcher {
 
         /// {@return whether an event that a feed has passed on is trimmed, skipped or erased}
         boolean isRemoved(StreamKey stream, long version, long ordinal);
+
+        /// {@return the payload to deliver for a removed event; null unless it is trimmed, and the
+        /// member has asked to be told (G19)}
+        byte @Nullable [] trimmedPlaceholder(StreamKey stream, long version, long ordinal);
     }
 
     /// Opens feeds with the current origin.
@@ -76,13 +89,39 @@ public final class Dispatcher {
     ///
     /// @param batches the number of batches in flight
     /// @param batchEvents the size of the first batches
-    /// @param storesPosition whether each assignment waits for [#onResume]
-    public record Options(int batches, int batchEvents, boolean storesPosition) {}
+    public record Options(int batches, int batchEvents, Positions positions) {
+        /// {@return whether each assignment waits for [#onResume]}
+        public boolean storesPosition() {
+            return positions != Positions.NONE;
+        }
+    }
+
+    /// The positions that a member stores itself.
+    public enum Positions {
+        /// It begins at the checkpoints of the group.
+        NONE,
+        /// The last event of an exclusive group.
+        ORDINAL,
+        /// One for each range, and one for each stream that has overtaken its range (G18).
+        RANGES
+    }
+
+    /// A member's position in a range.
+    ///
+    /// @param range its index, which the group must have
+    /// @param after empty for the checkpoint of the group
+    public record Resume(int range, long generation, OptionalLong after) {}
 
     /// The part of a group that a member has.
     ///
     /// @param fraction of the ranges, from 0 to 1
-    public record Share(long generation, double fraction, boolean needsPosition) {}
+    /// @param awaited the ranges that wait for [#onResume]
+    public record Share(long generation, double fraction, List<RangePosition> awaited) {
+        /// {@return whether any range waits for its position}
+        public boolean needsPosition() {
+            return !awaited.isEmpty();
+        }
+    }
 
     /// The reason why a member is removed.
     public enum Ending {
@@ -126,6 +165,12 @@ public final class Dispatcher {
     private boolean isAnswered;
     private boolean isUrgent = true;
 
+    // The last positions that the member was told.
+    private final boolean storesRanges;
+    private List<RangePosition> positions = List.of();
+    private long positionsAtNanos;
+    private long positionsChanges;
+
     /// @param settings those of the group; only its mode counts
     public Dispatcher(
             Host host,
@@ -138,6 +183,8 @@ public final class Dispatcher {
         ranges = new MemberRanges(host, settings, options);
         batchEvents = options.batchEvents();
         storesPosition = options.storesPosition();
+        storesRanges = options.positions() == Positions.RANGES;
+        positionsAtNanos = nowNanos - POSITIONS_NANOS;
         isByEvent = settings.isByEvent();
         leaseEndNanos = nowNanos;
         heardAtNanos = nowNanos;
@@ -184,11 +231,9 @@ public final class Dispatcher {
         }
     }
 
-    /// Takes the position of a member that stores its own.
-    ///
-    /// @param after empty for the checkpoint of the group
-    public void onResume(long generation, OptionalLong after) {
-        ranges.resume(generation, after);
+    /// Takes the positions of a member that stores its own.
+    public void onResume(List<Resume> answers, long nowNanos) {
+        ranges.resume(answers, nowNanos);
         share = ranges.share();
         mayHaveEvents = true;
     }
@@ -220,7 +265,7 @@ public final class Dispatcher {
         if (lease.term() != term || isLeaving) {
             return;
         }
-        if (assignment != null && storesPosition && assignment.settings().parkedMax() > 1) {
+        if (assignment != null && storesPosition && !assignment.settings().allowsPositions()) {
             // One position cannot describe a stream that was passed. The member is refused when it
             // joins again.
             end(Ending.REMOVED);
@@ -302,6 +347,9 @@ public final class Dispatcher {
                 hasRead = queuedBytes() > before;
             }
             ranges.releaseDrained();
+            if (nanosUntilPositions(nowNanos) <= 0) {
+                hasRead |= sendPositions(nowNanos);
+            }
         }
         if (!isDone && nanosUntilReport(nowNanos) <= 0) {
             report(nowNanos);
@@ -317,6 +365,26 @@ public final class Dispatcher {
         }
     }
 
+    private long nanosUntilPositions(long nowNanos) {
+        return storesRanges && ranges.changes() != positionsChanges
+                ? positionsAtNanos + POSITIONS_NANOS - nowNanos
+                : Long.MAX_VALUE;
+    }
+
+    /// @return whether a range has a goal to read up to
+    private boolean sendPositions(long nowNanos) {
+        positionsAtNanos = nowNanos;
+        positionsChanges = ranges.changes();
+        List<RangePosition> next = ranges.advancePositions(nowNanos);
+        if (!next.equals(positions)) {
+            positions = next;
+            host.onPositions(next);
+        }
+        boolean lacksGoal = ranges.lacksGoal();
+        mayHaveEvents |= lacksGoal;
+        return lacksGoal;
+    }
+
     /// {@return the time until the next step without an input}
     public long nanosUntilStep(long nowNanos) {
         long nanos = nanosUntilReport(nowNanos);
@@ -324,6 +392,7 @@ public final class Dispatcher {
             long retry = ranges.queue().nanosUntilRetry(nowNanos);
             nanos = Math.min(nanos, heardAtNanos + GroupTimings.MEMBER_TIMEOUT_NANOS - nowNanos);
             nanos = retry > 0 ? Math.min(nanos, retry) : nanos;
+            nanos = Math.min(nanos, nanosUntilPositions(nowNanos));
         }
         return Math.max(0, nanos);
     }

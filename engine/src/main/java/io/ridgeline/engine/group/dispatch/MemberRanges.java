@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Objects;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
@@ -35,6 +34,7 @@ final class MemberRanges implements DeliveryQueue.Owner {
 
     private final Dispatcher.Host host;
     private final boolean storesPosition;
+    private final @Nullable StoredPositions storedRanges;
     private final @Nullable OwnedRange[] ranges;
     private final DeliveryQueue queue;
     private final OverloadDetector overload;
@@ -77,6 +77,14 @@ final class MemberRanges implements DeliveryQueue.Owner {
         readers =
                 new RangeReaders(() -> this.settings, ranges, queue, parking, feeds, this::hasRoom);
         overload = new OverloadDetector(queue, readers::hasMore);
+        storedRanges =
+                options.positions() == Dispatcher.Positions.RANGES
+                        ? new StoredPositions(
+                                ranges.length,
+                                queue,
+                                parking,
+                                parked -> settings.rangeOf(parked.stream()))
+                        : null;
     }
 
     private boolean hasRoom() {
@@ -119,7 +127,26 @@ final class MemberRanges implements DeliveryQueue.Owner {
         return new Dispatcher.Share(
                 generation,
                 (double) owned().filter(range -> !range.isRevoked).count() / ranges.length,
-                owned().anyMatch(range -> range.awaitsPosition));
+                owned().filter(range -> range.awaitsPosition)
+                        .map(range ->
+                                new RangePosition(
+                                        range.index, range.generation, range.floor, false))
+                        .toList());
+    }
+
+    /// {@return the positions that the member may store; none unless it stores those of ranges}
+    List<RangePosition> advancePositions(long nowNanos) {
+        return storedRanges == null
+                ? List.of()
+                : storedRanges.advance(
+                        owned().filter(range -> range.isResumed).toList(),
+                        host.present(),
+                        nowNanos);
+    }
+
+    /// {@return whether a range has yet to read up to its goal}
+    boolean lacksGoal() {
+        return owned().anyMatch(OwnedRange::lacksGoal);
     }
 
     /// @param seenRevision that of the assignment before
@@ -157,8 +184,12 @@ final class MemberRanges implements DeliveryQueue.Owner {
             OwnedRange range =
                     Objects.requireNonNull(
                             ranges[settings.rangeOf(stream.stream(), stream.version())]);
-            parking.onAssigned(
-                    range, stream, added.contains(range) || stream.revision() > seenRevision);
+            boolean isNew = added.contains(range) || stream.revision() > seenRevision;
+            if (isNew && range.isResumed) {
+                parking.onCommand(range, stream);
+            } else {
+                parking.onAssigned(range, stream, isNew);
+            }
         }
         readers.closeUnused();
         added.removeIf(range -> range.isRevoked || range.awaitsPosition);
@@ -194,28 +225,40 @@ final class MemberRanges implements DeliveryQueue.Owner {
         isDraining = true;
     }
 
-    /// Begins to read the range of an exclusive group. Ignores the answer to an earlier assignment.
-    void resume(long ofGeneration, OptionalLong after) {
-        OwnedRange range = ranges[0];
-        if (range == null || !range.awaitsPosition || range.generation != ofGeneration) {
-            return;
+    /// Begins to read ranges at the member's own positions. Ignores answers to earlier assignments.
+    void resume(List<Dispatcher.Resume> answers, long nowNanos) {
+        List<OwnedRange> resumed = new ArrayList<>();
+        for (Dispatcher.Resume answer : answers) {
+            OwnedRange range = ranges[answer.range()];
+            if (range != null && range.awaitsPosition && range.generation == answer.generation()) {
+                range.awaitsPosition = false;
+                answer.after().ifPresent(after -> resume(range, after, nowNanos));
+                resumed.add(range);
+            }
         }
-        range.awaitsPosition = false;
-        if (after.isPresent()) {
+        if (!resumed.isEmpty()) {
+            readers.add(resumed);
+        }
+    }
+
+    private void resume(OwnedRange range, long after, long nowNanos) {
+        if (settings.isShared()) {
+            parking.onResumed(range, after);
+        } else {
             // The checkpoint has passed parked events, but they are no replays.
             long passed =
                     parking.states().stream()
                             .mapToLong(ParkedStream::after)
                             .reduce(range.floor, Math::min);
-            replayUntil = Math.max(replayUntil, after.getAsLong() < passed ? passed : -1);
-            range.resume(after.getAsLong());
-            if (settings.parkedMax() == 1) {
-                // Such a group never passes a failed event, so the position describes all streams.
-                parking.removeAll(range);
-            }
-            changes++;
+            replayUntil = Math.max(replayUntil, after < passed ? passed : -1);
+            // Such a group never passes a failed event, so the position describes all streams.
+            parking.removeAll(range);
         }
-        readers.add(List.of(range));
+        range.resume(after);
+        if (storedRanges != null) {
+            StoredPositions.setGoal(range, host.present(), nowNanos);
+        }
+        changes++;
     }
 
     /// Fills the queue.
@@ -225,7 +268,7 @@ final class MemberRanges implements DeliveryQueue.Owner {
         removalsBeforeRead = host.removals();
         queueBytesMax =
                 Math.clamp(queue.bytes() + host.freeBytes(), QUEUE_BYTES_MIN, QUEUE_BYTES_MAX);
-        if (storesPosition && share().needsPosition()) {
+        if (storesPosition && owned().anyMatch(range -> range.awaitsPosition)) {
             return false;
         }
         LogMerge.Pause catchUp = parking.read();
@@ -262,7 +305,8 @@ final class MemberRanges implements DeliveryQueue.Owner {
                             generation,
                             first.range.attempts.failuresOf(first.ordinal) + 1,
                             replayUntil(first),
-                            payloads));
+                            payloads,
+                            storedRanges == null ? List.of() : storedRanges.placesOf(events)));
         }
         if (settings.balancesLoad()) {
             overload.onSent(nowNanos);
@@ -287,9 +331,14 @@ final class MemberRanges implements DeliveryQueue.Owner {
                 event.removals < host.lastRemovalIn(event.stream)
                         || event.range.attempts.failuresOf(event.ordinal) > 0;
         if (mayBeRemoved && host.isRemoved(event.stream, event.version, event.ordinal)) {
-            pass(event);
-            changes++;
-            return true;
+            byte[] placeholder =
+                    host.trimmedPlaceholder(event.stream, event.version, event.ordinal);
+            if (placeholder == null) {
+                pass(event);
+                changes++;
+                return true;
+            }
+            event.payload = placeholder;
         }
         event.removals = removals;
         return false;
@@ -300,7 +349,8 @@ final class MemberRanges implements DeliveryQueue.Owner {
         if (!event.range.isDropped) {
             event.range.attempts.forget(event.ordinal);
             parking.onHandled(event);
-            if (settings.isShared()) {
+            // The next owner's database may lack the event, so that one must get it again (G18).
+            if (settings.isShared() && !storesPosition) {
                 event.range.onHandled(event.ordinal);
             }
         }

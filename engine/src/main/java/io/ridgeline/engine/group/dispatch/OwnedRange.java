@@ -47,6 +47,14 @@ final class OwnedRange {
     /// The same without the streams that are failing.
     long clearUpTo;
 
+    /// An ordinal to reach even without events, and the time at which it was set; −1 for none.
+    long goal = -1;
+
+    long goalSetNanos;
+
+    /// Whether it has reached a goal in time.
+    boolean isCaughtUp;
+
     /// The events that are not to be delivered, sorted.
     private final long[] omitted;
 
@@ -77,6 +85,11 @@ final class OwnedRange {
     void resume(long after) {
         floor = after;
         isResumed = true;
+    }
+
+    /// {@return whether it has yet to read up to its goal}
+    boolean lacksGoal() {
+        return cursor != null && goal > position();
     }
 
     boolean omits(long ordinal) {

@@ -21,6 +21,14 @@ sealed interface Parking permits Backlogs, EventParking {
 
     void removeAll(OwnedRange range);
 
+    /// Forgets the streams of a range that is read again from an ordinal, unless they are parked at
+    /// the next event.
+    default void onResumed(OwnedRange range, long after) {}
+
+    /// Takes an operator's command for a resumed range, unless its stream is no longer parked at
+    /// that event.
+    default void onCommand(OwnedRange range, ParkedStream state) {}
+
     /// {@return the states for the next report}
     List<ParkedStream> states();
 

@@ -11,13 +11,19 @@ final class PendingEvent {
     final StreamKey stream;
     final long version;
     final long ordinal;
-    final byte[] payload;
+    private final int bytes;
+
+    /// Replaced by a placeholder after a trim (G19).
+    byte[] payload;
 
     /// Whether its range has passed it while its stream was parked.
     final boolean isCatchUp;
 
     /// The host's count of removals when the payload was last known to be intact.
     long removals;
+
+    /// Set while [StoredPositions] looks at its batch.
+    boolean isBeingSent;
 
     PendingEvent(
             OwnedRange range,
@@ -32,9 +38,10 @@ final class PendingEvent {
         this.ordinal = ordinal;
         this.payload = payload;
         this.isCatchUp = isCatchUp;
+        bytes = payload.length + OVERHEAD_BYTES;
     }
 
     int bytes() {
-        return payload.length + OVERHEAD_BYTES;
+        return bytes;
     }
 }

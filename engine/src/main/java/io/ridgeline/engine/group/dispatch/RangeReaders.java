@@ -111,8 +111,16 @@ final class RangeReaders {
         }
 
         boolean read() {
-            LogMerge.Pause pause = feed.read(this, parking.goal());
+            List<OwnedRange> withGoals = ranges().filter(OwnedRange::lacksGoal).toList();
+            long goal = withGoals.stream().mapToLong(range -> range.goal).max().orElse(-1);
+            LogMerge.Pause pause = feed.read(this, Math.max(goal, parking.goal()));
             takeOverUpTo(feed.reached());
+            for (OwnedRange range : withGoals) {
+                if (range.goal <= feed.reached()) {
+                    range.floor = Math.max(range.floor, range.goal);
+                    events++;
+                }
+            }
             parking.onReached(cursor, feed.reached());
             return pause == LogMerge.Pause.YIELDED;
         }

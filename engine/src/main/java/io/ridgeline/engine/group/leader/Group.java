@@ -58,8 +58,8 @@ public final class Group {
     /// By session, the oldest first.
     final SequencedMap<Long, MemberState> members = new LinkedHashMap<>();
 
-    /// The last events that were skipped in an exclusive group. A member that stores its position
-    /// resumes before them until it has handled a later one (G7).
+    /// The last events that were skipped in an exclusive group, or in one whose members store
+    /// positions. Such a member resumes before them until it has handled a later one (G7).
     List<Long> skipped = List.of();
 
     GroupSettings settings;
@@ -397,7 +397,7 @@ public final class Group {
                 parked.put(each.continued(state, next));
             }
         }
-        if (skips && !settings.isShared()) {
+        if (skips && (!settings.isShared() || !usesOrigin)) {
             skipped =
                     Stream.concat(skipped.stream(), streams.stream().map(ParkedStream::ordinal))
                             .skip(Math.max(0, skipped.size() + streams.size() - SKIPPED_MAX))

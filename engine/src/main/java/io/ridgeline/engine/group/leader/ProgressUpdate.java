@@ -97,7 +97,7 @@ final class ProgressUpdate {
         }
         if (progress.isResumed() && !range.isResumed) {
             range.isResumed = true;
-            hasLostOrigin = group.usesOrigin;
+            hasLostOrigin |= group.usesOrigin;
             group.usesOrigin = false;
             group.rewinds++;
             long passed = group.passed();

@@ -1,9 +1,12 @@
 package io.ridgeline.runtime.group.feed;
 
+import io.ridgeline.api.forms.ReservedNames;
 import io.ridgeline.api.v1.ConsumeResponse;
 import io.ridgeline.api.v1.OrderStart;
+import io.ridgeline.api.v1.RecordedEvent;
 import io.ridgeline.engine.group.dispatch.EventFeed;
 import io.ridgeline.engine.order.LogMerge;
+import io.ridgeline.engine.query.HiddenEvents;
 import io.ridgeline.engine.state.PartitionView;
 import io.ridgeline.runtime.access.NoticeStreams;
 import io.ridgeline.runtime.call.ReadFailures;
@@ -23,6 +26,7 @@ import io.ridgeline.runtime.wire.ProtoOutput;
 import io.ridgeline.runtime.wire.RecordedEventWriter;
 import io.ridgeline.runtime.wire.StoredEvent;
 import io.ridgeline.spi.PartitionId;
+import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.Ordinals;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.storage.StorageException;
@@ -30,6 +34,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the events of a group with an ordered merge of all partitions. After a failure, the next
@@ -37,11 +43,13 @@ import org.jspecify.annotations.Nullable;
 public final class GroupFeed implements EventFeed {
     private final ReadService reads;
     private final GroupSelection selection;
-    private final EventFilter indexFilter;
     private final SortedMap<PartitionId, Long> origin;
     private final long firstVersion;
     private final Runnable wake;
     private final List<ScanLane> begun = new ArrayList<>();
+    private EventFilter indexFilter;
+    private @Nullable Predicate<Events> selectsTrimmed;
+    private Consumer<Partition> onPartition = _ -> {};
     private @Nullable EventScan scan;
     private @Nullable Sink sink;
     private long reached;
@@ -62,6 +70,34 @@ public final class GroupFeed implements EventFeed {
         this.firstVersion = origin.firstVersion();
         this.wake = wake;
         reached = origin.after();
+    }
+
+    /// Adds a placeholder for each trimmed event of the group (G19). Call it before the first read.
+    public void reportTrimmed() {
+        indexFilter = indexFilter.withDeleted();
+        selectsTrimmed = selection.ofPlaceholders();
+    }
+
+    /// Tells a listener of each partition that a merge begins to read.
+    public void onPartition(Consumer<Partition> listener) {
+        onPartition = listener;
+    }
+
+    /// {@return the payload for a trimmed event}
+    public static byte[] trimmedPlaceholder(StreamKey stream, long version, long ordinal) {
+        return ConsumeResponse.Batch.newBuilder()
+                .addEvents(
+                        RecordedEvent.newBuilder()
+                                .setStream(stream.stream())
+                                .setPartitionKey(
+                                        stream.partitionKey().equals(stream.stream())
+                                                ? ""
+                                                : stream.partitionKey())
+                                .setVersion(version)
+                                .setType(ReservedNames.TRIMMED_TYPE)
+                                .setOrdinal(ordinal))
+                .build()
+                .toByteArray();
     }
 
     /// {@inheritDoc} Each payload is a field `events` of a batch. May block on the disk, or on
@@ -148,14 +184,16 @@ public final class GroupFeed implements EventFeed {
                                 .lastUpTo(leftOutUpTo, state.lastVisibleSequence()));
             }
             begun.add(lane);
+            onPartition.accept(partition);
         }
 
         @Override
         public boolean accept(StoredEvent event) {
             long ordinal = event.ordinal();
+            boolean isTrimmed = isSelectedAndTrimmed(event);
             if (ordinal <= origin.getOrDefault(event.partition(), -1L)
                     || event.content().version() < firstVersion
-                    || !selection.matches(event.transaction(), event.content())) {
+                    || !(isTrimmed || selection.matches(event.transaction(), event.content()))) {
                 return true;
             }
             reached = ordinal;
@@ -168,7 +206,33 @@ public final class GroupFeed implements EventFeed {
                             subjectOf(event.stream()),
                             event.content().version(),
                             ordinal,
-                            () -> encode(event));
+                            () ->
+                                    isTrimmed
+                                            ? trimmedPlaceholder(
+                                                    event.stream(),
+                                                    event.content().version(),
+                                                    ordinal)
+                                            : encode(event));
+        }
+
+        /// Erased and skipped events have placeholders, too, but no group would have got them.
+        private boolean isSelectedAndTrimmed(StoredEvent event) {
+            Events content = event.content();
+            return selectsTrimmed != null
+                    && content.type().equals(HiddenEvents.PLACEHOLDER_TYPE)
+                    && content.metadataLength() == 0
+                    && selection.hasSource(event.transaction(), content)
+                    && selectsTrimmed.test(content)
+                    && !isSkipped(event);
+        }
+
+        private boolean isSkipped(StoredEvent event) {
+            return begun.stream()
+                    .map(ScanLane::partition)
+                    .filter(partition -> partition.id().equals(event.partition()))
+                    .anyMatch(partition ->
+                            partition.published().skipped().get(event.content().sequence())
+                                    != null);
         }
 
         /// A notice follows the events of its subject to the same member.

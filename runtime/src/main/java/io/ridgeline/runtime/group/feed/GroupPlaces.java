@@ -105,6 +105,14 @@ public record GroupPlaces(NodeContext context, ReadService reads) {
         }
     }
 
+    /// Checks that no restore or recovery has lost the events up to a position.
+    public void requireKept(String field, Position position) {
+        LocalPartitions partitions = reads.scope().partitions();
+        var _ =
+                new Positions(partitions)
+                        .sequences(field, position, partitions.localPartitions(List.of()));
+    }
+
     /// {@return the write at a position; without partitions, all acknowledged events}
     public Write write(Position position) {
         LocalPartitions partitions = reads.scope().partitions();

@@ -8,6 +8,7 @@ import io.ridgeline.api.v1.GroupMode;
 import io.ridgeline.api.v1.RetryPolicy;
 import io.ridgeline.api.v1.Tag;
 import io.ridgeline.engine.group.GroupSettings;
+import io.ridgeline.engine.query.HiddenEvents;
 import io.ridgeline.engine.request.SystemNames;
 import io.ridgeline.runtime.access.NoticeStreams;
 import io.ridgeline.runtime.access.StreamPrefixes;
@@ -26,6 +27,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /// The events of a group. Immutable.
 public final class GroupSelection {
@@ -207,13 +209,37 @@ public final class GroupSelection {
 
     /// {@return whether the group gets an event}
     public boolean matches(Transaction transaction, Events event) {
-        return (definition.getPartitionKey().isEmpty()
-                        || definition.getPartitionKey().equals(transaction.partitionKey()))
-                && (definition.getStream().isEmpty()
-                        || definition.getStream().equals(NoticeStreams.subjectOf(event.stream())))
+        return hasSource(transaction, event)
                 && (!SystemNames.isSystemEvent(event.type())
                         || (wantsNotices() && NoticeStreams.contains(event.stream())))
                 && filter.matches(event);
+    }
+
+    boolean hasSource(Transaction transaction, Events event) {
+        return (definition.getPartitionKey().isEmpty()
+                        || definition.getPartitionKey().equals(transaction.partitionKey()))
+                && (definition.getStream().isEmpty()
+                        || definition.getStream().equals(NoticeStreams.subjectOf(event.stream())));
+    }
+
+    /// {@return a test for whether the filter had selected the event behind a placeholder}
+    Predicate<Events> ofPlaceholders() {
+        EventFilter deleted = filter.withDeleted();
+        return placeholder ->
+                SystemNames.isClientStream(placeholder.stream())
+                        && !SystemNames.isSystemEvent(HiddenEvents.originalType(placeholder))
+                        && deleted.matches(placeholder);
+    }
+
+    /// Checks that the filter needs only the facts that remain of a trimmed event.
+    ///
+    /// @param field the field of the request that needs this
+    public void requireKnownAfterTrims(String field) {
+        Filter given = definition.getFilter();
+        if (given.getTagsCount() > 0 || given.hasQuery() || !given.getTypePattern().isEmpty()) {
+            throw RefusedException.invalid(
+                    field, "does not work with a filter that has tags, a query or a type pattern");
+        }
     }
 
     /// {@return a filter with which indexes find the events}

@@ -12,11 +12,15 @@ import io.ridgeline.runtime.read.InternalStreamReader;
 import io.ridgeline.runtime.read.position.LocalPartitions;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.shard.Partition;
+import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.storage.Direction;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -37,14 +41,25 @@ final class MemberFeeds {
 
     private final MemberDependencies node;
     private final GroupSelection selection;
+    private final boolean reportsTrimmed;
     private final Runnable onEvents;
     private final Set<Feed> open = new HashSet<>();
     private NewEventWatcher.@Nullable Watch watch;
     private @Nullable Refusal failure;
     private boolean mayRead = true;
 
+    /// The histories in which the member's position was checked; null if it was not.
+    private @Nullable Map<PartitionId, Integer> histories;
+
+    private boolean hasOtherHistory;
+
     /// @param onEvents has the feeds read; any thread may call it
-    MemberFeeds(MemberDependencies node, GroupSelection selection, Runnable onEvents) {
+    MemberFeeds(
+            MemberDependencies node,
+            GroupSelection selection,
+            boolean reportsTrimmed,
+            Runnable onEvents) {
+        this.reportsTrimmed = reportsTrimmed;
         this.node = node;
         this.selection = selection;
         this.onEvents = onEvents;
@@ -67,6 +82,37 @@ final class MemberFeeds {
     /// {@return the reason why a feed has failed for seconds; otherwise null}
     @Nullable Refusal failure() {
         return failure;
+    }
+
+    /// Notes the present histories of all partitions. May block on other nodes.
+    void watchHistories() {
+        if (histories == null) {
+            histories = new HashMap<>();
+        }
+        node.reads().scope().partitions().localPartitions(List.of()).forEach(this::compareHistory);
+    }
+
+    private void compareHistory(Partition partition) {
+        if (histories != null && partition.servesReads()) {
+            int history = partition.published().history();
+            hasOtherHistory |= histories.computeIfAbsent(partition.id(), _ -> history) < history;
+        }
+    }
+
+    /// {@return whether a partition was recovered since [#watchHistories]}
+    boolean hasOtherHistory() {
+        return hasOtherHistory;
+    }
+
+    /// {@return the placeholder of an event that [is gone][#isGone]; null unless it is trimmed, and
+    /// the member has asked for those}
+    byte @Nullable [] trimmedPlaceholder(StreamKey stream, long version, long ordinal) {
+        LocalPartitions partitions = node.reads().scope().partitions();
+        return reportsTrimmed
+                        && version
+                                < InternalStreamReader.published(partitions, stream).firstVersion()
+                ? GroupFeed.trimmedPlaceholder(stream, version, ordinal)
+                : null;
     }
 
     /// {@return whether an event that a feed has passed on is erased, skipped or trimmed by now} A
@@ -105,6 +151,9 @@ final class MemberFeeds {
 
     /// Call it every few seconds.
     void maintain(long nowNanos) {
+        if (histories != null) {
+            node.context().partitions().all().forEach(this::compareHistory);
+        }
         for (Feed feed : open) {
             if (feed.isDrained && nowNanos - feed.readAtNanos > IDLE_NANOS) {
                 feed.events.close();
@@ -130,6 +179,10 @@ final class MemberFeeds {
         Feed(GroupOrigin origin, List<StreamKey> streams) {
             // Each merge needs a callback of its own, since it removes it from a set.
             events = new GroupFeed(node.reads(), selection, origin, streams, this::wake);
+            events.onPartition(MemberFeeds.this::compareHistory);
+            if (reportsTrimmed) {
+                events.reportTrimmed();
+            }
         }
 
         private void wake() {

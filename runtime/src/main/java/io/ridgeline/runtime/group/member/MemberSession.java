@@ -12,6 +12,7 @@ import io.ridgeline.engine.group.Report;
 import io.ridgeline.engine.group.dispatch.Batch;
 import io.ridgeline.engine.group.dispatch.Dispatcher;
 import io.ridgeline.engine.group.dispatch.EventFeed;
+import io.ridgeline.engine.group.dispatch.RangePosition;
 import io.ridgeline.runtime.call.ThreadLocalOutput;
 import io.ridgeline.runtime.group.feed.GroupOrigin;
 import io.ridgeline.runtime.group.feed.GroupSelection;
@@ -23,8 +24,8 @@ import io.ridgeline.runtime.wire.ProtoOutput;
 import io.ridgeline.spi.event.StreamKey;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /// Connects a member's messages to its [Dispatcher], from its admission until the leader knows that
 /// it has left. For one thread at a time.
@@ -41,6 +42,7 @@ final class MemberSession implements Dispatcher.Host {
     private final MemberFeeds feeds;
     private final MemberProfile profile;
     private final Dispatcher dispatcher;
+    private final ResumeRequests resumes;
     private final boolean keepsParked;
     private long takenBytes;
     private long parkedBytes;
@@ -62,19 +64,17 @@ final class MemberSession implements Dispatcher.Host {
         }
         GroupSelection selection = GroupSelection.of(status.getDefinition());
         GroupSettings settings = selection.settings(status.getRetries());
-        if (join.getStoresPosition() && (settings.isShared() || settings.parkedMax() > 1)) {
-            throw RefusedException.invalid(
-                    "join.stores_position",
-                    "needs an exclusive group that stops at a failed event, unlike group %s; store a version for each stream instead"
-                            .formatted(group));
+        resumes = ResumeRequests.of(node.places(), join, settings);
+        if (join.getReportsTrimmed()) {
+            selection.requireKnownAfterTrims("join.reports_trimmed");
         }
         keepsParked = !settings.isByEvent();
-        feeds = new MemberFeeds(node, selection, call::onEvents);
+        feeds = new MemberFeeds(node, selection, join.getReportsTrimmed(), call::onEvents);
         Dispatcher.Options options =
                 new Dispatcher.Options(
                         Math.max(1, join.getBatches()),
                         join.getBatchEvents() == 0 ? DEFAULT_BATCH_EVENTS : join.getBatchEvents(),
-                        join.getStoresPosition());
+                        resumes.positions());
         dispatcher = new Dispatcher(this, session, settings, options, System.nanoTime());
         send(
                 ConsumeResponse.newBuilder()
@@ -82,6 +82,7 @@ final class MemberSession implements Dispatcher.Host {
                                 ConsumeResponse.Joined.newBuilder()
                                         .setSession(session.id())
                                         .setGroupId(session.groupId())
+                                        .setRanges(storesRanges() ? settings.ranges() : 0)
                                         .setMode(selection.definition().getMode())));
     }
 
@@ -96,6 +97,10 @@ final class MemberSession implements Dispatcher.Host {
         if (join.getMember().chars().anyMatch(Character::isISOControl)) {
             throw RefusedException.invalid("join.member", "holds a control character");
         }
+    }
+
+    private boolean storesRanges() {
+        return resumes.positions() == Dispatcher.Positions.RANGES;
     }
 
     Dispatcher dispatcher() {
@@ -122,15 +127,10 @@ final class MemberSession implements Dispatcher.Host {
             }
             case RESUME -> {
                 ConsumeRequest.Resume resume = message.getResume();
-                if (resume.getAfterOrdinal() < -1) {
-                    throw RefusedException.invalid("resume.after_ordinal", "is below -1");
+                if (resume.getSeenCount() > 0 || storesRanges()) {
+                    feeds.watchHistories();
                 }
-                node.places().requireNotInFuture("resume.after_ordinal", resume.getAfterOrdinal());
-                dispatcher.onResume(
-                        resume.getGeneration(),
-                        resume.hasAfterOrdinal()
-                                ? OptionalLong.of(resume.getAfterOrdinal())
-                                : OptionalLong.empty());
+                dispatcher.onResume(resumes.parse(resume), nowNanos);
             }
             case MESSAGE_NOT_SET -> {}
         }
@@ -151,6 +151,12 @@ final class MemberSession implements Dispatcher.Host {
             Refusal failure = feeds.failure();
             if (failure != null) {
                 call.close(failure);
+            } else if (feeds.hasOtherHistory()) {
+                call.close(
+                        GroupRefusals.assignmentLost(
+                                        group,
+                                        "a partition was recovered since its position was checked")
+                                .refusal());
             }
             return hasMore;
         } finally {
@@ -204,6 +210,13 @@ final class MemberSession implements Dispatcher.Host {
         out.number(ConsumeResponse.Batch.GENERATION_FIELD_NUMBER, batch.generation());
         out.unsigned(ConsumeResponse.Batch.ATTEMPT_FIELD_NUMBER, batch.attempt());
         out.zigzag(ConsumeResponse.Batch.REPLAY_UNTIL_ORDINAL_FIELD_NUMBER, batch.replayUntil());
+        if (!batch.places().isEmpty()) {
+            ConsumeResponse.Batch.Builder places = ConsumeResponse.Batch.newBuilder();
+            batch.places()
+                    .forEach(place ->
+                            places.addRanges(place.range()).addOvertakes(place.overtakes()));
+            out.raw(places.build().toByteArray());
+        }
         out.wrap(ConsumeResponse.BATCH_FIELD_NUMBER);
         profile.onSent(batch.id(), System.nanoTime());
         call.send(out.toMessage());
@@ -217,7 +230,35 @@ final class MemberSession implements Dispatcher.Host {
                                 ConsumeResponse.Assigned.newBuilder()
                                         .setGeneration(share.generation())
                                         .setShare(share.fraction())
-                                        .setNeedsPosition(share.needsPosition())));
+                                        .setNeedsPosition(share.needsPosition())
+                                        .addAllAwaited(
+                                                storesRanges()
+                                                        ? encode(share.awaited())
+                                                        : List.of())));
+    }
+
+    @Override
+    public void onPositions(List<RangePosition> positions) {
+        call.send(
+                EncodedMessage.of(
+                        ConsumeResponse.newBuilder()
+                                .setProgress(
+                                        ConsumeResponse.Progress.newBuilder()
+                                                .addAllRanges(encode(positions)))
+                                .build()
+                                .toByteArray()));
+    }
+
+    private static List<io.ridgeline.api.v1.RangePosition> encode(List<RangePosition> positions) {
+        return positions.stream()
+                .map(position ->
+                        io.ridgeline.api.v1.RangePosition.newBuilder()
+                                .setRange(position.range())
+                                .setGeneration(position.generation())
+                                .setOrdinal(position.ordinal())
+                                .setCaughtUp(position.isCaughtUp())
+                                .build())
+                .toList();
     }
 
     @Override
@@ -264,6 +305,11 @@ final class MemberSession implements Dispatcher.Host {
     }
 
     @Override
+    public long present() {
+        return node.context().time().clock().now();
+    }
+
+    @Override
     public long removals() {
         return node.reads().removals().count();
     }
@@ -276,5 +322,10 @@ final class MemberSession implements Dispatcher.Host {
     @Override
     public boolean isRemoved(StreamKey stream, long version, long ordinal) {
         return feeds.isGone(stream, version, ordinal);
+    }
+
+    @Override
+    public byte @Nullable [] trimmedPlaceholder(StreamKey stream, long version, long ordinal) {
+        return feeds.trimmedPlaceholder(stream, version, ordinal);
     }
 }

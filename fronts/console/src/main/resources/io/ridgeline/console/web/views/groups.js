@@ -26,6 +26,7 @@ import { badge, errorNotice, facts, field, link, onSubmit, placeholder, submitTo
  * @property {number} memberCount
  * @property {string} leader
  */
+/** @typedef {Group & {projection: string, version: number}} Version */
 /** @typedef {{member: string, node: string | null, share: number, generation: number, eventsInFlight: number, busySeconds: number, handledEvents: number}} Member */
 /** @typedef {{stream: string, partitionKey: string, version: number, attempts: number, parkedAt: string, lastError: string}} Parked */
 /** @typedef {Group & {selects: string, members: Member[], parked: Parked[], nextPage: string}} Details */
@@ -67,6 +68,16 @@ const GROUP_COLUMNS = [
   ['Parked', ({ parkedStreams }) => (parkedStreams ? badge(count(parkedStreams), 'warning') : '–'), 'number'],
 ];
 
+/** @type {Column<Version>[]} */
+const PROJECTION_COLUMNS = [
+  ['Projection', (each) => each.projection],
+  ['Version', ({ group, version }) => html`<a href=${link('groups', { group })}>v${version}</a>`],
+  ['State', (each) => (each.memberCount ? state(each) : badge('neither running nor retired', 'warning'))],
+  ['Instances', (each) => count(each.memberCount), 'number'],
+  ...FIGURES,
+  ['Parked', ({ parkedStreams }) => (parkedStreams ? badge(count(parkedStreams), 'warning') : '–'), 'number'],
+];
+
 /** @type {Column<Member>[]} */
 const MEMBER_COLUMNS = [
   ['Member', (each) => each.member],
@@ -84,10 +95,10 @@ export const groups = (context) => (context.parameters.group ? oneGroup(context)
 /** @param {Context} context */
 function allGroups(context) {
   const { prefix = '' } = context.parameters;
-  /** @type {{answer?: {items: Group[], total: number}, error?: Error}} */
+  /** @type {{answer?: {items: Group[], projections: Version[], total: number}, error?: Error}} */
   const list = poll('groups', { prefix }, LIST_POLL_MILLIS, context);
   return () => {
-    const { items, total = 0 } = list.answer ?? {};
+    const { items, projections = [], total = 0 } = list.answer ?? {};
     return html`
       <form class="filters" role="search" @submit=${submitTo('groups')}>
         ${field('Name begins with', 'prefix', prefix, 'all groups')}
@@ -95,6 +106,7 @@ function allGroups(context) {
         <a class="button" href=${link('new-group')}>Create a group…</a>
       </form>
       ${errorNotice(list.error)}
+      ${projections.length ? html`<section class="card">${table('Projections', PROJECTION_COLUMNS, projections, '')}</section>` : nothing}
       <section class="card">${table('Groups', GROUP_COLUMNS, items, 'No consumer groups found.')}</section>
       ${items && total > items.length ? html`
         <small>The ${items.length} of ${count(total)} with the most parked streams or the largest lag. <code>ridgeline group list</code> lists all.</small>` : nothing}`;

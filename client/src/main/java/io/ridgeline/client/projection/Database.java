@@ -1,0 +1,130 @@
+package io.ridgeline.client.projection;
+
+import io.ridgeline.client.ErrorCode;
+import java.io.Flushable;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Runs transactions in the schema of one version. Thread-safe.
+final class Database {
+    private static final int IDENTIFIER_LENGTH_MAX = 63;
+
+    /// The work of one transaction.
+    interface Work<T extends @Nullable Object> {
+        T run(Tables sql) throws Exception;
+    }
+
+    /// @param prefix begins the names of the projection's schemas
+    private record Server(Dialect dialect, String prefix) {}
+
+    private final Transactions transactions;
+    private final Definition definition;
+    private volatile @Nullable Server server;
+
+    Database(Transactions transactions, Definition definition) {
+        this.transactions = transactions;
+        this.definition = definition;
+    }
+
+    /// Runs a transaction in the schema that the application's connections have.
+    <T extends @Nullable Object> T outside(Work<T> work) throws Exception {
+        return transactions.run((connection, pending) -> {
+            identify(connection);
+            return run(new Tables(connection), pending, work);
+        });
+    }
+
+    /// Runs a transaction in the schema of the version.
+    ///
+    /// @param holdsLocks whether the database must end it if this instance freezes
+    <T extends @Nullable Object> T inside(boolean holdsLocks, Work<T> work) throws Exception {
+        return transactions.run((connection, pending) -> {
+            identify(connection);
+            Tables sql = new Tables(connection);
+            return inside(sql, holdsLocks, same -> run(same, pending, work));
+        });
+    }
+
+    /// Does a part of a transaction in the schema of the version.
+    <T extends @Nullable Object> T inside(Tables sql, boolean holdsLocks, Work<T> work)
+            throws Exception {
+        Connection connection = sql.connection();
+        Dialect.Restore restore =
+                dialect().enter(sql, schema(), holdsLocks ? definition.idleMax() : Duration.ZERO);
+        T result;
+        try {
+            result = work.run(sql);
+        } catch (Exception | Error e) {
+            try {
+                sql.discard();
+                leave(connection, restore);
+            } catch (SQLException second) {
+                e.addSuppressed(second);
+            }
+            throw e;
+        }
+        leave(connection, restore);
+        return result;
+    }
+
+    /// The next user of a pooled connection must not find itself in this schema.
+    private static void leave(Connection connection, Dialect.Restore restore) throws SQLException {
+        try {
+            restore.run();
+        } catch (SQLException e) {
+            connection.abort(Runnable::run);
+            throw e;
+        }
+    }
+
+    private static <T extends @Nullable Object> T run(Tables sql, Flushable pending, Work<T> work)
+            throws Exception {
+        sql.onFlushAll(pending);
+        T result = work.run(sql);
+        sql.flushAll();
+        return result;
+    }
+
+    private void identify(Connection connection) throws SQLException {
+        if (server == null) {
+            Dialect dialect = Dialect.of(connection);
+            String home = dialect.currentSchema(connection);
+            if (home == null || home.isEmpty()) {
+                throw new ProjectionException(
+                        ErrorCode.INVALID_REQUEST,
+                        definition + " needs connections with a default database or schema");
+            }
+            // Applications with schemas of their own can share a server.
+            String prefix =
+                    home.equalsIgnoreCase("public")
+                            ? ""
+                            : home.toLowerCase(Locale.ROOT).replaceAll("^(?=[0-9])|[^a-z0-9]", "_")
+                                    + "_";
+            server = new Server(dialect, prefix + definition.name().replace('-', '_') + "_v");
+        }
+    }
+
+    /// Known from the first transaction on, like the schemas.
+    Dialect dialect() {
+        return Objects.requireNonNull(server).dialect();
+    }
+
+    String schema() {
+        return schemaOf(definition.version());
+    }
+
+    String schemaOf(int version) {
+        String schema = Objects.requireNonNull(server).prefix() + version;
+        if (schema.length() > IDENTIFIER_LENGTH_MAX) {
+            throw new ProjectionException(
+                    ErrorCode.INVALID_REQUEST,
+                    "the name of the schema %s has more than %d characters; give the projection a shorter name"
+                            .formatted(schema, IDENTIFIER_LENGTH_MAX));
+        }
+        return schema;
+    }
+}

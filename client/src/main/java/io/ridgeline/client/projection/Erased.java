@@ -1,0 +1,64 @@
+package io.ridgeline.client.projection;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonParser;
+import io.ridgeline.client.RecordedEvent;
+import java.util.ArrayList;
+import java.util.List;
+
+/// The notice that events of a stream were erased. It follows these events, also in a rebuild,
+/// whose handlers have never seen them. A stream can get several notices for one erasure.
+public final class Erased {
+    private final RecordedEvent notice;
+    private final List<Versions> versions = new ArrayList<>();
+
+    /// Consecutive versions of a stream.
+    ///
+    /// @param first inclusive
+    /// @param last inclusive
+    public record Versions(long first, long last) {}
+
+    Erased(RecordedEvent notice) {
+        this.notice = notice;
+        for (JsonElement range :
+                JsonParser.parseString(notice.dataText())
+                        .getAsJsonObject()
+                        .getAsJsonArray("versions")) {
+            versions.add(
+                    new Versions(
+                            range.getAsJsonArray().get(0).getAsLong(),
+                            range.getAsJsonArray().get(1).getAsLong()));
+        }
+    }
+
+    /// {@return the stream whose events were erased}
+    public String stream() {
+        return StreamId.of(notice).stream();
+    }
+
+    /// {@return the partition key of that stream}
+    public String partitionKey() {
+        return notice.partitionKey();
+    }
+
+    /// {@return the erased versions, in their order}
+    public List<Versions> versions() {
+        return List.copyOf(versions);
+    }
+
+    /// {@return whether it names a version of the stream}
+    public boolean contains(long version) {
+        return versions.stream()
+                .anyMatch(range -> range.first() <= version && version <= range.last());
+    }
+
+    /// {@return the notice as it is stored}
+    public RecordedEvent recorded() {
+        return notice;
+    }
+
+    @Override
+    public String toString() {
+        return stream() + " " + versions;
+    }
+}

@@ -1,0 +1,259 @@
+package io.ridgeline.client.projection;
+
+import io.ridgeline.client.RecordedEvent;
+import io.ridgeline.client.RidgelineClient;
+import io.ridgeline.client.typed.TypedClient;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// Describes one version of a projection. Not thread-safe.
+///
+/// Handlers run in the transaction that stores their position. They may be called again for an
+/// event whose transaction was rolled back, and each version calls them anew, so they must change
+/// nothing but the tables. After an exception, the event is retried, and then parked.
+public final class ProjectionBuilder {
+    private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9-]{0,39}");
+    private static final int VERSION_MAX = 999_999_999;
+
+    /// Handles the events of one record, or of a sealed interface.
+    ///
+    /// @param <E> that type
+    @FunctionalInterface
+    public interface TypedHandler<E> {
+        /// Changes the tables.
+        void on(E event, RecordedEvent recorded, Tables sql) throws Exception;
+    }
+
+    /// Handles events as they are stored.
+    @FunctionalInterface
+    public interface Handler {
+        /// Changes the tables.
+        void on(RecordedEvent event, Tables sql) throws Exception;
+    }
+
+    /// Handles the notices of erasures.
+    @FunctionalInterface
+    public interface ErasureHandler {
+        /// Removes everything from the tables that has come from the erased events.
+        void on(Erased notice, Tables sql) throws Exception;
+    }
+
+    private final RidgelineClient client;
+    private final Transactions transactions;
+    private final String name;
+    private final int version;
+    private final List<String> streamPrefixes = new ArrayList<>();
+    private final List<String> types = new ArrayList<>();
+    private final List<String> scripts = new ArrayList<>();
+    private final List<EventRouter.Route<?>> routes = new ArrayList<>();
+    private final List<Handler> untyped = new ArrayList<>();
+    private final List<ErasureHandler> erasures = new ArrayList<>();
+    private Supplier<TypedClient> typed;
+    private boolean isByStream;
+    private boolean allowsTrimmed;
+    private boolean ignoresErasures;
+    private Duration timeout = Duration.ofSeconds(10);
+    private Duration idleMax = Duration.ofSeconds(10);
+
+    ProjectionBuilder(RidgelineClient client, Transactions transactions, String name, int version) {
+        if (!NAME.matcher(name).matches()) {
+            throw new IllegalArgumentException(
+                    "the name of a projection is \"%s\", expected 1 to 40 characters a-z, 0-9 and \"-\", beginning with a letter"
+                            .formatted(name));
+        } else if (version < 1 || version > VERSION_MAX) {
+            throw new IllegalArgumentException(
+                    "projection %s has the version %d, expected 1 to %d"
+                            .formatted(name, version, VERSION_MAX));
+        }
+        this.client = client;
+        this.transactions = transactions;
+        this.name = name;
+        this.version = version;
+        typed = () -> TypedClient.of(client);
+    }
+
+    /// Selects streams with this prefix. Several prefixes are alternatives.
+    public ProjectionBuilder streamPrefix(String prefix) {
+        streamPrefixes.add(prefix);
+        return this;
+    }
+
+    /// Selects events of this type. Several types are alternatives.
+    public ProjectionBuilder type(String type) {
+        types.add(type);
+        return this;
+    }
+
+    /// Divides the streams among all instances, and keeps only the order within each stream. A
+    /// failed event then parks its stream. By default, one instance handles all events in the
+    /// cluster order, and stops at a failed one.
+    public ProjectionBuilder byStream() {
+        isByStream = true;
+        return this;
+    }
+
+    /// Lets a rebuild go on although events of its streams are trimmed.
+    public ProjectionBuilder allowTrimmed() {
+        allowsTrimmed = true;
+        return this;
+    }
+
+    /// Adds a script that creates tables, with names that have no schema. It runs once for each
+    /// version.
+    ///
+    /// @param resource its name on the class path
+    /// @throws IllegalArgumentException if it is missing, or not in UTF-8
+    public ProjectionBuilder tables(String resource) {
+        ClassLoader loader = Thread.currentThread().getContextClassLoader();
+        return tablesSql(
+                SqlScript.load(loader == null ? getClass().getClassLoader() : loader, resource));
+    }
+
+    /// Like [#tables], with the text of the script.
+    public ProjectionBuilder tablesSql(String script) {
+        scripts.add(script);
+        return this;
+    }
+
+    /// Reads events with the application's mapping and types. By default, it uses
+    /// [TypedClient#of(RidgelineClient)].
+    ///
+    /// @param source is called only if the projection has typed events
+    public ProjectionBuilder typed(Supplier<TypedClient> source) {
+        typed = source;
+        return this;
+    }
+
+    /// Adds a handler for a record, or for a sealed interface. The other records of its family are
+    /// passed over. An event of an unknown type fails, unless it is
+    /// [ignored][io.ridgeline.client.typed.EventTypes#ignoring], or there is an [#onEvent].
+    ///
+    /// @param <E> that type
+    public <E> ProjectionBuilder on(Class<E> type, TypedHandler<? super E> handler) {
+        routes.add(new EventRouter.Route<>(type, handler));
+        return this;
+    }
+
+    /// Adds a handler for all events, which runs after the typed ones.
+    public ProjectionBuilder onEvent(Handler handler) {
+        untyped.add(handler);
+        return this;
+    }
+
+    /// Adds a handler for the notices of erasures in the selected streams.
+    public ProjectionBuilder onErased(ErasureHandler handler) {
+        erasures.add(handler);
+        return this;
+    }
+
+    /// Says that the tables keep nothing that an erasure must remove.
+    public ProjectionBuilder ignoreErasures() {
+        ignoresErasures = true;
+        return this;
+    }
+
+    /// Limits the time for which queries and [ReadModel#after] wait.
+    ///
+    /// @param limit by default 10 seconds
+    public ProjectionBuilder timeout(Duration limit) {
+        timeout = new Deadline(limit).timeout();
+        return this;
+    }
+
+    /// Sets the pause between two statements after which the database ends a handler's transaction.
+    /// A frozen instance holds up the others for that long. H2 has no such limit.
+    ///
+    /// @param limit 1 second to 1 day; by default 10 seconds
+    public ProjectionBuilder idleTimeout(Duration limit) {
+        if (limit.toSeconds() < 1 || limit.compareTo(Duration.ofDays(1)) > 0) {
+            throw new IllegalArgumentException(
+                    "idleTimeout is " + limit + ", expected 1 second to 1 day");
+        }
+        idleMax = limit;
+        return this;
+    }
+
+    /// {@return the model, which is not started yet}
+    ///
+    /// @throws IllegalArgumentException if it lacks tables, handlers, or a word on erasures
+    public ReadModel build() {
+        require(!routes.isEmpty() || !untyped.isEmpty(), "has no handler of events");
+        require(
+                scripts.stream().anyMatch(script -> !script.isBlank()),
+                "has no script for its tables");
+        require(
+                ignoresErasures || !erasures.isEmpty(),
+                "would keep the data of erased events; give it a handler for their notices, or say with ignoreErasures that it needs none");
+        require(
+                !ignoresErasures || erasures.isEmpty(),
+                "has both ignoreErasures and a handler for erasures");
+        List<String> all = List.copyOf(scripts);
+        return new ReadModel(
+                client,
+                transactions,
+                define(
+                        dialect ->
+                                all.stream()
+                                        .flatMap(script -> dialect.statementsOf(script).stream())
+                                        .toList(),
+                        new EventRouter(typed, routes, untyped, erasures)));
+    }
+
+    /// {@return a model with one state for each stream, which is not started yet}
+    ///
+    /// @param <S> the type of the state, which must equal the copy that its JSON gives back
+    /// @param <E> the sealed interface of the events
+    /// @param initial the state before the first event
+    /// @param evolve returns the state after an event, or null to delete it
+    /// @throws IllegalArgumentException if this builder has tables or handlers
+    public <S, E> Fold<S> fold(
+            Class<E> events, Class<S> state, S initial, BiFunction<S, E, @Nullable S> evolve) {
+        require(
+                scripts.isEmpty()
+                        && routes.isEmpty()
+                        && untyped.isEmpty()
+                        && erasures.isEmpty()
+                        && !ignoresErasures,
+                "is a fold, which brings its own table, and handles events and erasures itself");
+        TypedClient records = typed.get();
+        FoldHandler<S, E> handler =
+                new FoldHandler<>(
+                        client,
+                        records.mapping(),
+                        records.events(events),
+                        state,
+                        initial,
+                        evolve,
+                        types,
+                        allowsTrimmed);
+        return new Fold<>(client, transactions, define(FoldHandler::tables, handler), handler);
+    }
+
+    private Definition define(Function<Dialect, List<String>> tables, Definition.Handler handler) {
+        return new Definition(
+                name,
+                version,
+                List.copyOf(streamPrefixes),
+                List.copyOf(types),
+                isByStream,
+                allowsTrimmed,
+                !ignoresErasures,
+                tables,
+                handler,
+                timeout,
+                idleMax);
+    }
+
+    private void require(boolean holds, String problem) {
+        if (!holds) {
+            throw new IllegalArgumentException(
+                    ProjectionVersion.describe(name, version) + " " + problem);
+        }
+    }
+}

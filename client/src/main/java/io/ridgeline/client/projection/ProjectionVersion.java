@@ -1,0 +1,98 @@
+package io.ridgeline.client.projection;
+
+import io.ridgeline.api.forms.ReservedNames;
+import io.ridgeline.client.GroupStatus;
+import io.ridgeline.client.RidgelineClient;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// One version of a projection, as the cluster sees it. Its group is named `NAME.vVERSION`, and has
+/// the label `projection` with the name.
+public final class ProjectionVersion {
+    static final String LABEL = ReservedNames.PROJECTION_LABEL;
+
+    /// The values of the label with which a retirement asks a running instance to drop the tables,
+    /// and with which that answers.
+    static final String REQUESTED = "requested";
+
+    static final String DROPPED = "dropped";
+
+    private static final String RETIREMENT = "projection.retirement";
+    private static final Pattern GROUP = Pattern.compile("(.+)\\.v([1-9][0-9]{0,8})");
+
+    private final String name;
+    private final int version;
+    private final GroupStatus group;
+
+    private ProjectionVersion(String name, int version, GroupStatus group) {
+        this.name = name;
+        this.version = version;
+        this.group = group;
+    }
+
+    /// {@return the version that a group belongs to; empty for another kind of group}
+    public static Optional<ProjectionVersion> of(GroupStatus group) {
+        Matcher parts = GROUP.matcher(group.name());
+        return parts.matches() && parts.group(1).equals(group.labels().get(LABEL))
+                ? Optional.of(
+                        new ProjectionVersion(
+                                parts.group(1), Integer.parseInt(parts.group(2)), group))
+                : Optional.empty();
+    }
+
+    static String groupOf(String name, int version) {
+        return name + ".v" + version;
+    }
+
+    static String describe(String name, int version) {
+        return "version " + version + " of projection " + name;
+    }
+
+    /// {@return the name of the projection}
+    public String name() {
+        return name;
+    }
+
+    /// {@return the version, from 1}
+    public int version() {
+        return version;
+    }
+
+    /// {@return its group, with the lag and the time to catch up}
+    public GroupStatus group() {
+        return group;
+    }
+
+    /// {@return whether any instance of it is in the group} One that waits for its database is not.
+    public boolean isRunning() {
+        return group.memberCount() > 0;
+    }
+
+    /// Any reader can set a label, but only an operator can pause a group.
+    boolean awaitsDrop() {
+        return REQUESTED.equals(group.labels().get(RETIREMENT))
+                && group.state() == GroupStatus.State.PAUSED
+                && !isRunning();
+    }
+
+    boolean isDropped() {
+        return DROPPED.equals(group.labels().get(RETIREMENT));
+    }
+
+    /// @param step of the retirement; empty for none
+    void mark(RidgelineClient client, String step) {
+        client.groups()
+                .setLabels(
+                        group.name(),
+                        step.isEmpty()
+                                ? Map.of(LABEL, name)
+                                : Map.of(LABEL, name, RETIREMENT, step));
+    }
+
+    @Override
+    public String toString() {
+        return describe(name, version);
+    }
+}

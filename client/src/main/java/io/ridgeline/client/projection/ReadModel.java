@@ -1,0 +1,227 @@
+package io.ridgeline.client.projection;
+
+import io.ridgeline.client.AppendResult;
+import io.ridgeline.client.ErrorCode;
+import io.ridgeline.client.Position;
+import io.ridgeline.client.RidgelineClient;
+import io.ridgeline.client.RidgelineException;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+
+/// One version of a projection: tables in PostgreSQL, MariaDB or H2, on which each event takes
+/// effect exactly once. Run it in any number of instances. Thread-safe.
+///
+/// ```java
+/// ReadModel orders = ReadModel.builder(client, dataSource, "orders", 1)
+///         .streamPrefix("order-")
+///         .tables("orders.sql")
+///         .on(OrderPlaced.class, (event, recorded, sql) ->
+///                 sql.batch("INSERT INTO orders VALUES (?, ?)", recorded.stream(), event.total()))
+///         .onErased((notice, sql) -> sql.batch("DELETE FROM orders WHERE id = ?", notice.stream()))
+///         .build()
+///         .start();
+/// orders.after(result.position()).query("SELECT total FROM orders", row -> row.getLong(1));
+/// ```
+///
+/// Each version has a consumer group and a schema of its own, so a new one is built while the old
+/// one serves. Methods that wait or query throw [ProjectionException].
+public sealed class ReadModel implements AutoCloseable permits Fold {
+    private static final Set<ReadModel> STARTED = ConcurrentHashMap.newKeySet();
+
+    private final RidgelineClient client;
+    private final Definition definition;
+    private final Database database;
+
+    /// Null before the first start.
+    private volatile @Nullable Supervisor supervisor;
+
+    /// Reads the tables.
+    ///
+    /// @param <T> the result
+    @FunctionalInterface
+    public interface Reader<T extends @Nullable Object> {
+        /// {@return the result} It may be called again if the database fails.
+        T read(Tables sql) throws SQLException;
+    }
+
+    ReadModel(RidgelineClient client, Transactions transactions, Definition definition) {
+        this.client = client;
+        this.definition = definition;
+        database = new Database(transactions, definition);
+    }
+
+    /// {@return a builder for a projection that takes its connections from a pool}
+    ///
+    /// @param name 1 to 40 characters a-z, 0-9 and `-`, beginning with a letter
+    /// @param version from 1. Raise it whenever the tables, the handlers or the events change
+    /// @throws IllegalArgumentException if either is invalid
+    public static ProjectionBuilder builder(
+            RidgelineClient client, DataSource pool, String name, int version) {
+        return builder(client, Transactions.of(pool), name, version);
+    }
+
+    /// {@return the same, for a projection that runs in the transactions of a framework}
+    public static ProjectionBuilder builder(
+            RidgelineClient client, Transactions transactions, String name, int version) {
+        return new ProjectionBuilder(client, transactions, name, version);
+    }
+
+    /// {@return the models that were started with a client and are not closed, sorted by group}
+    public static List<ReadModel> startedBy(RidgelineClient client) {
+        return STARTED.stream()
+                .filter(model -> model.client.equals(client))
+                .sorted(Comparator.comparing(ReadModel::group))
+                .toList();
+    }
+
+    /// Creates the tables and the group if they are missing, and joins it. Blocks for the first
+    /// attempt; while the database or the cluster is down, it keeps trying on a daemon thread. It
+    /// does nothing if the model runs, and can follow [#close].
+    ///
+    /// @return this model, which may not be [ready][#awaitReady] yet
+    /// @throws ProjectionException if its script fails, or if the version exists with other events
+    public synchronized ReadModel start() {
+        if (STARTED.add(this)) {
+            Supervisor next = new Supervisor(client, definition, database);
+            supervisor = next;
+            try {
+                next.start(() -> forget(next));
+            } catch (RuntimeException e) {
+                close();
+                throw e;
+            }
+        }
+        return this;
+    }
+
+    private synchronized void forget(Supervisor ended) {
+        if (ended.equals(supervisor)) {
+            STARTED.remove(this);
+        }
+    }
+
+    /// {@return the name of its consumer group, such as `orders.v2`}
+    public String group() {
+        return definition.group();
+    }
+
+    /// {@return its state in this instance} Does not block.
+    public ProjectionStatus status() {
+        Supervisor current = supervisor;
+        return current == null
+                ? new ProjectionStatus(ProjectionStatus.State.CATCHING_UP, false, null, List.of())
+                : current.status();
+    }
+
+    /// Waits until it [is ready][ProjectionStatus#isReady]. Fails at once if it has stopped.
+    public void awaitReady(Duration timeout) {
+        awaitReady(new Deadline(timeout));
+    }
+
+    private void awaitReady(Deadline deadline) {
+        for (ProjectionStatus status = status(); !status.isReady(); status = status()) {
+            ProjectionException problem = status.problem().orElse(null);
+            if (problem != null && status.state() == ProjectionStatus.State.STOPPED) {
+                throw new ProjectionException(
+                        problem.code(),
+                        definition + " has stopped: " + problem.getMessage(),
+                        problem);
+            } else if (!deadline.pause()) {
+                throw new ProjectionException(
+                        ErrorCode.TIMEOUT,
+                        "%s is not ready after %d ms: %s; see 'ridgeline group show %s'"
+                                .formatted(
+                                        definition,
+                                        deadline.timeout().toMillis(),
+                                        supervisor != null ? status : "it was not started",
+                                        group()));
+            }
+        }
+    }
+
+    /// Like [#after(Position, Duration)], with the model's [timeout][ProjectionBuilder#timeout].
+    ///
+    /// @return this model
+    public ReadModel after(Position write) {
+        return after(write, definition.timeout());
+    }
+
+    /// Waits until the tables have a write, so that the next query sees it. An error concerns only
+    /// the wait: the write stays stored.
+    ///
+    /// @param write from [AppendResult#position]; [Position#START] for all events that were
+    ///   acknowledged before this call
+    /// @return this model
+    public ReadModel after(Position write, Duration timeout) {
+        Deadline deadline = new Deadline(timeout);
+        do {
+            awaitReady(deadline);
+            try {
+                client.group(group()).await(write, deadline.left());
+            } catch (RidgelineException e) {
+                ProjectionStatus status = status();
+                String state = status.problem().isPresent() ? " (" + status + ")" : "";
+                throw new ProjectionException(
+                        e.code(), definition + state + ": " + e.getMessage(), e);
+            }
+            // The tables may have been restored meanwhile.
+        } while (!status().isReady());
+        return this;
+    }
+
+    /// {@return the rows of a query, as with [#read]}
+    ///
+    /// @param <T> the type of a row
+    public <T extends @Nullable Object> List<T> query(
+            String sql, Tables.RowMapper<T> mapper, @Nullable Object... arguments) {
+        return read(tables -> tables.query(sql, mapper, arguments));
+    }
+
+    /// Reads the tables of this version in a new transaction. In Spring Boot and Quarkus,
+    /// `JdbcClient`, JPA and Panache find them during the call. It waits up to the model's
+    /// [timeout][ProjectionBuilder#timeout] while that is not ready, or while the database is down.
+    ///
+    /// @param <T> the result
+    /// @return the result of the reader, whose unchecked exceptions pass
+    public <T extends @Nullable Object> T read(Reader<T> reader) {
+        Deadline deadline = new Deadline(definition.timeout());
+        while (true) {
+            awaitReady(deadline);
+            try {
+                return database.inside(false, reader::read);
+            } catch (Exception e) {
+                boolean mayPass = SqlFailures.mayPass(e);
+                if (!mayPass && e instanceof RuntimeException own) {
+                    throw own;
+                } else if (!mayPass || !deadline.pause()) {
+                    throw new ProjectionException(
+                            mayPass ? ErrorCode.UNAVAILABLE : ErrorCode.INVALID_REQUEST,
+                            "cannot read %s: %s".formatted(definition, SqlFailures.describe(e)),
+                            e);
+                }
+            }
+        }
+    }
+
+    /// Lets the running transaction finish, and hands its streams to the other instances. The
+    /// tables and the group stay until the version is [retired][Projections#retire].
+    @Override
+    public synchronized void close() {
+        Supervisor current = supervisor;
+        if (current != null) {
+            current.close();
+        }
+        STARTED.remove(this);
+    }
+
+    @Override
+    public String toString() {
+        return definition.toString();
+    }
+}

@@ -1,0 +1,337 @@
+package io.ridgeline.client.projection;
+
+import io.ridgeline.client.Delivery;
+import io.ridgeline.client.ErrorCode;
+import io.ridgeline.client.Group;
+import io.ridgeline.client.GroupMember;
+import io.ridgeline.client.RangeHandler;
+import io.ridgeline.client.RecordedEvent;
+import io.ridgeline.client.RidgelineClient;
+import io.ridgeline.client.projection.PositionTables.Phase;
+import io.ridgeline.client.projection.PositionTables.Row;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// One membership of an instance in the group of its version. It commits events together with their
+/// positions. Thread-safe.
+///
+/// Whenever the database fails, or is not as this session has left it, the member leaves without an
+/// answer. So the group counts no attempt, and the next session begins at the stored positions.
+final class Session implements RangeHandler {
+    private static final System.Logger LOG = System.getLogger(ReadModel.class.getName());
+    private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final int CONFLICTS_MAX = 5;
+
+    /// Learns of a session's work, on any of its threads.
+    interface Listener {
+        void onCommitted(List<Row> rows);
+
+        /// The supervisor should take a step.
+        void onNews();
+    }
+
+    /// A row is not as this session has left it.
+    static final class Displaced extends IllegalStateException {
+        private static final long serialVersionUID = 1;
+
+        Displaced() {
+            super("another instance has taken over its streams, or the database was restored");
+        }
+    }
+
+    private final Definition definition;
+    private final Database database;
+    private final Listener listener;
+    private final CompletableFuture<GroupMember> member = new CompletableFuture<>();
+    private volatile List<Range> progress = List.of();
+    private volatile @Nullable Throwable reasonToLeave;
+
+    private final Lock writing = new ReentrantLock();
+
+    // Guarded by the lock.
+    private final Map<Integer, Row> own = new HashMap<>();
+    private @Nullable UUID cluster;
+    private long progressAtNanos = System.nanoTime();
+    private boolean hasBegunHandlers;
+
+    Session(Definition definition, Database database, Listener listener) {
+        this.definition = definition;
+        this.database = database;
+        this.listener = listener;
+    }
+
+    /// Joins the group. Blocks for the first attempt.
+    void start(RidgelineClient client) {
+        Group group = client.group(definition.group());
+        (definition.isByStream() ? group.shared() : group.exclusive().parkedMax(1))
+                .label(ProjectionVersion.LABEL, definition.name());
+        definition.streamPrefixes().forEach(group::streamPrefix);
+        definition.types().forEach(group::type);
+        if (definition.handlesErasures()) {
+            group.erasureNotices();
+        }
+        if (!definition.allowsTrimmed()) {
+            group.reportTrimmed();
+        }
+        GroupMember started = group.startRanges(this);
+        member.complete(started);
+        var unused = started.done().whenComplete((none, failure) -> listener.onNews());
+    }
+
+    /// {@return why the session has ended; null if it has not}
+    @Nullable Throwable ending() {
+        CompletableFuture<Void> done = member.join().done();
+        if (reasonToLeave != null || !done.isDone()) {
+            return reasonToLeave;
+        }
+        return done.handle((none, failure) ->
+                        failure != null
+                                ? failure
+                                : new ProjectionException(
+                                        ErrorCode.CANCELLED, "its member was closed"))
+                .join();
+    }
+
+    /// Lets the running transaction finish, and leaves the group.
+    void close() {
+        member.join().close();
+    }
+
+    private void leave(Throwable reason) {
+        if (reasonToLeave == null) {
+            reasonToLeave = reason;
+        }
+        // A handler can begin just before the start has returned.
+        member.copy().orTimeout(1, TimeUnit.MINUTES).join().close();
+        listener.onNews();
+    }
+
+    @Override
+    public Stored take(UUID ofEvents, List<Range> ranges) throws Exception {
+        writing.lock();
+        try {
+            cluster = ofEvents;
+            ranges.forEach(range -> own.remove(range.index()));
+            List<Row> taken = new ArrayList<>();
+            Stored stored = database.inside(true, sql -> fence(sql, ranges, taken));
+            onCommitted(taken);
+            return stored;
+        } catch (Exception | Error e) {
+            leave(e);
+            throw e;
+        } finally {
+            writing.unlock();
+        }
+    }
+
+    private static Stored fence(Tables sql, List<Range> ranges, List<Row> taken)
+            throws SQLException {
+        SortedMap<Integer, Row> rows =
+                PositionTables.lock(sql, ranges.stream().map(Range::index).toList());
+        Map<Integer, Long> ordinals = new HashMap<>();
+        for (Range range : ranges) {
+            Row row = rows.get(range.index());
+            if (row == null) {
+                throw new Displaced();
+            }
+            // A later generation may be one of a lost history, which the node can tell.
+            if (row.generation() <= range.generation()) {
+                taken.add(row.takenIn(range.generation()));
+            }
+            ordinals.put(row.index(), row.ordinal());
+        }
+        PositionTables.write(sql, rows, taken);
+        return new Stored(ordinals, PositionTables.seenBy(PositionTables.readAll(sql)));
+    }
+
+    private void onCommitted(List<Row> rows) {
+        rows.forEach(row -> own.put(row.index(), row));
+        listener.onCommitted(rows);
+    }
+
+    @Override
+    public void onEvents(List<Event> events, Delivery delivery) throws Exception {
+        writing.lock();
+        try {
+            for (int conflicts = 0; !commit(events, conflicts < CONFLICTS_MAX); conflicts++) {
+                LOG.log(
+                        System.Logger.Level.DEBUG,
+                        "{0}: repeating a transaction after a conflict",
+                        definition);
+            }
+            storeProgress();
+        } finally {
+            writing.unlock();
+        }
+    }
+
+    /// @return false to try again
+    private boolean commit(List<Event> events, boolean mayRepeat) throws Exception {
+        hasBegunHandlers = false;
+        try {
+            onCommitted(database.inside(true, sql -> apply(sql, events)));
+            return true;
+        } catch (Exception | Error e) {
+            if (SqlFailures.isConflict(e) && events.size() > 1) {
+                // They come again one by one, with fewer locks.
+                throw e;
+            } else if (SqlFailures.isConflict(e) && mayRepeat) {
+                return false;
+            } else if (!hasBegunHandlers
+                    || SqlFailures.mayPass(e)
+                    || e instanceof FoldHandler.Postponed
+                    || !isAsLeft(events)) {
+                leave(e);
+            }
+            throw e;
+        }
+    }
+
+    /// {@return whether the database works, and has committed nothing of a failed transaction}
+    private boolean isAsLeft(List<Event> events) {
+        try {
+            return database.inside(true, sql -> !lock(sql, events).isEmpty());
+        } catch (Exception e) {
+            return false;
+        }
+    }
+
+    private SortedMap<Integer, Row> lock(Tables sql, List<Event> events) throws SQLException {
+        Set<Integer> ranges = events.stream().map(Event::range).collect(Collectors.toSet());
+        SortedMap<Integer, Row> rows = PositionTables.lock(sql, ranges);
+        if (rows.size() < ranges.size()
+                || !rows.values().stream().allMatch(row -> row.isAsLeft(own.get(row.index())))) {
+            throw new Displaced();
+        }
+        return rows;
+    }
+
+    private List<Row> apply(Tables sql, List<Event> events) throws Exception {
+        SortedMap<Integer, Row> locked = lock(sql, events);
+        BatchPositions positions =
+                new BatchPositions(sql, locked, events, Objects.requireNonNull(cluster));
+        List<RecordedEvent> fresh = new ArrayList<>();
+        for (Event event : positions.fresh()) {
+            if (event.recorded().isTrimmed()) {
+                onTrimmed(event.recorded(), positions.isLive(event));
+            } else {
+                fresh.add(event.recorded());
+            }
+        }
+        sql.setCatchingUp(!positions.fresh().stream().allMatch(positions::isLive));
+        // MariaDB rolls back everything after a deadlock, even if a handler catches the exception.
+        Row first = Objects.requireNonNull(locked.get(locked.firstKey()));
+        PositionTables.count(sql, first.index(), first.writes());
+        hasBegunHandlers = true;
+        definition.handler().apply(fresh, sql);
+        sql.flushAll();
+        if (!PositionTables.count(sql, first.index(), first.writes() + 1)) {
+            throw new IllegalStateException(
+                    "the transaction was rolled back while a handler ran; let the exceptions of SQL statements pass");
+        }
+        return positions.write();
+    }
+
+    private void onTrimmed(RecordedEvent placeholder, boolean isLive) {
+        String event =
+                "version %d of stream %s".formatted(placeholder.version(), placeholder.stream());
+        if (!isLive) {
+            throw new ProjectionException(
+                    ErrorCode.COMMAND_REFUSED,
+                    "it would lack %s, which is trimmed; set allowTrimmed if the remaining events are enough"
+                            .formatted(event));
+        }
+        LOG.log(
+                System.Logger.Level.WARNING,
+                "%s lacks %s, which was trimmed before it got there; wait for the projection before you trim"
+                        .formatted(definition, event));
+    }
+
+    @Override
+    public void onProgress(List<Range> ranges) {
+        boolean hasCaughtUp = caughtUp(ranges) > caughtUp(progress);
+        progress = ranges;
+        if (hasCaughtUp) {
+            listener.onNews();
+        }
+    }
+
+    private static long caughtUp(List<Range> ranges) {
+        return ranges.stream().filter(Range::isCaughtUp).count();
+    }
+
+    /// Stores the progress of an idle member. A busy one does so after its batches.
+    ///
+    /// @param stored all rows, whose phases others may have changed
+    void storeProgress(List<Row> stored) {
+        if (writing.tryLock()) {
+            try {
+                for (Row row : stored) {
+                    own.computeIfPresent(
+                            row.index(), (index, left) -> row.isAsLeft(left) ? row : left);
+                }
+                storeProgress();
+            } finally {
+                writing.unlock();
+            }
+        }
+    }
+
+    private void storeProgress() {
+        boolean isDue = System.nanoTime() - progressAtNanos >= PROGRESS_NANOS;
+        Map<Integer, Range> news = new HashMap<>();
+        for (Range range : progress) {
+            Row row = own.get(range.index());
+            if (row != null
+                    && row.generation() == range.generation()
+                    && ((range.isCaughtUp() && row.phase() != Phase.LIVE)
+                            || (isDue && range.ordinal() > row.ordinal()))) {
+                news.put(range.index(), range);
+            }
+        }
+        if (news.isEmpty() || reasonToLeave != null) {
+            return;
+        }
+        progressAtNanos = System.nanoTime();
+        try {
+            List<Row> written = database.inside(true, sql -> write(sql, news));
+            // The others have moved on, or were restored, which the supervisor notices.
+            own.keySet().removeAll(news.keySet());
+            onCommitted(written);
+            listener.onNews();
+        } catch (Exception e) {
+            // The commit may have succeeded, so the rows are unknown.
+            reasonToLeave = e;
+            listener.onNews();
+        }
+    }
+
+    private List<Row> write(Tables sql, Map<Integer, Range> news) throws SQLException {
+        SortedMap<Integer, Row> rows = PositionTables.lock(sql, news.keySet());
+        List<Row> written = new ArrayList<>();
+        for (Row row : rows.values()) {
+            Range range = Objects.requireNonNull(news.get(row.index()));
+            if (row.isAsLeft(own.get(row.index()))) {
+                written.add(
+                        row.next()
+                                .passing(range.ordinal())
+                                .in(range.isCaughtUp() ? Phase.LIVE : row.phase()));
+            }
+        }
+        PositionTables.write(sql, rows, written);
+        return written;
+    }
+}

@@ -1,0 +1,397 @@
+package io.ridgeline.client.projection;
+
+import io.ridgeline.client.ErrorCode;
+import io.ridgeline.client.FreshStartListener;
+import io.ridgeline.client.GroupStatus;
+import io.ridgeline.client.NotFoundException;
+import io.ridgeline.client.Position;
+import io.ridgeline.client.RidgelineClient;
+import io.ridgeline.client.RidgelineException;
+import io.ridgeline.client.Source;
+import io.ridgeline.client.projection.PositionTables.Phase;
+import io.ridgeline.client.projection.PositionTables.Row;
+import io.ridgeline.client.projection.ProjectionStatus.State;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// Keeps an instance in the group of its version while the database works. Its thread reads the
+/// positions once a second, which reveals an outage, a restore, and the end of a rebuild.
+/// Thread-safe.
+final class Supervisor implements Session.Listener, FreshStartListener {
+    private static final System.Logger LOG = System.getLogger(ReadModel.class.getName());
+    private static final long READY_STEP_MILLIS = 1_000;
+    private static final long UNREADY_STEP_MILLIS = 200;
+
+    /// The pause before another attempt after a failure.
+    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /// A database that only refuses writes fails each session, and must not seem to work between
+    /// two of them.
+    private static final long OUTAGE_NANOS = 3 * RETRY_NANOS;
+
+    /// A pool can block for much longer before it reports an outage.
+    private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    private final RidgelineClient client;
+    private final Definition definition;
+    private final Database database;
+    private final VersionSchemas schemas;
+    private final Housekeeping housekeeping;
+    private final Semaphore news = new Semaphore(0);
+
+    /// The highest count of writes that each row is known to have had.
+    private final AtomicLongArray writes;
+
+    private volatile boolean isReady;
+    private volatile boolean isClosed;
+    private volatile @Nullable ProjectionException stop;
+    private volatile @Nullable ProjectionException outage;
+    private volatile @Nullable ProjectionException obstacle;
+    private volatile @Nullable Long readsSinceNanos;
+
+    private final Lock stepping = new ReentrantLock();
+
+    // Guarded by the lock.
+    private @Nullable Session session;
+    private boolean isPrepared;
+    private boolean isAdmitted;
+    private boolean isSuspended;
+    private boolean replacesTables;
+    private long failedAtNanos = System.nanoTime() - OUTAGE_NANOS;
+
+    Supervisor(RidgelineClient client, Definition definition, Database database) {
+        this.client = client;
+        this.definition = definition;
+        this.database = database;
+        schemas = new VersionSchemas(database, definition);
+        housekeeping = new Housekeeping(client, definition, database, schemas);
+        writes = new AtomicLongArray(definition.rangeCount());
+    }
+
+    /// Takes the first step, and leaves the others to a thread.
+    ///
+    /// @param onEnd runs when that thread ends
+    /// @throws ProjectionException if the tables or the group do not suit the definition
+    void start(Runnable onEnd) {
+        step();
+        ProjectionException failure = stop;
+        if (failure != null && failure.code() != ErrorCode.HISTORY_MISMATCH) {
+            close();
+            throw new ProjectionException(
+                    failure.code(), definition + " cannot start: " + failure.getMessage(), failure);
+        }
+        Runnable unsubscribe = client.onFreshStart(this);
+        Thread thread =
+                new Thread(
+                        () -> {
+                            try {
+                                run();
+                            } finally {
+                                close();
+                                unsubscribe.run();
+                                onEnd.run();
+                            }
+                        },
+                        "ridgeline-projection-" + definition.group());
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    private void run() {
+        try {
+            while (!isClosed && !client.isClosed()) {
+                boolean isQuiet = isReady || stop != null || outage != null;
+                boolean unused =
+                        news.tryAcquire(
+                                isQuiet ? READY_STEP_MILLIS : UNREADY_STEP_MILLIS,
+                                TimeUnit.MILLISECONDS);
+                news.drainPermits();
+                step();
+                if (!isClosed && stop == null && outage == null) {
+                    housekeeping.runIfDue();
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void step() {
+        stepping.lock();
+        try {
+            if (!isClosed && !isSuspended) {
+                endSessionIfOver();
+                if (session != null || System.nanoTime() - failedAtNanos >= RETRY_NANOS) {
+                    watch();
+                }
+            }
+        } catch (RidgelineException e) {
+            onRefusal(e);
+        } catch (Exception e) {
+            onDatabaseFailure(e);
+        } finally {
+            stepping.unlock();
+        }
+    }
+
+    private void watch() throws Exception {
+        List<Row> rows = readRows();
+        if (System.nanoTime() - failedAtNanos >= OUTAGE_NANOS && outage != null) {
+            outage = null;
+            LOG.log(
+                    System.Logger.Level.INFO,
+                    definition + " continues, since its database works again");
+        }
+        if (stop != null) {
+            return;
+        }
+        if (!isAdmitted) {
+            rows = admit(rows);
+        }
+        if (rows.stream().allMatch(row -> row.phase() == Phase.LIVE)) {
+            isReady = true;
+        } else if (rows.stream().anyMatch(row -> row.phase() == Phase.BUILDING)) {
+            isReady = false;
+        }
+        if (session == null) {
+            Session next = new Session(definition, database, this);
+            next.start(client);
+            session = next;
+        } else {
+            session.storeProgress(rows);
+        }
+        obstacle = null;
+    }
+
+    /// {@return the rows of all ranges} It creates the tables if they are missing, and begins anew
+    /// if the rows have gone back.
+    private List<Row> readRows() throws Exception {
+        long[] known = IntStream.range(0, writes.length()).mapToLong(writes::get).toArray();
+        List<Row> rows = isPrepared ? readOrNone() : List.of();
+        if (rows.size() != known.length) {
+            endSession();
+            schemas.prepare(replacesTables);
+            replacesTables = false;
+            rows = database.inside(false, PositionTables::readAll);
+            if (!isPrepared) {
+                // An operator has repaired whatever kept the tables from being created.
+                stop = null;
+            }
+            isPrepared = true;
+        }
+        if (rows.stream().anyMatch(row -> row.writes() < known[row.index()])) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    definition
+                            + " goes back to the positions in its database, which was emptied or restored");
+            isReady = false;
+            endSession();
+            rows = fallBack(Phase.BUILDING);
+            rows.forEach(row -> writes.set(row.index(), row.writes()));
+            stop = null;
+        }
+        onCommitted(rows);
+        return rows;
+    }
+
+    private List<Row> readOrNone() throws Exception {
+        readsSinceNanos = System.nanoTime();
+        try {
+            return database.inside(false, PositionTables::readAll);
+        } catch (SQLException | RuntimeException e) {
+            if (SqlFailures.mayPass(e)) {
+                throw e;
+            }
+            // The tables may be missing.
+            return List.of();
+        } finally {
+            readsSinceNanos = null;
+        }
+    }
+
+    private List<Row> fallBack(Phase phase) throws Exception {
+        return database.inside(
+                true,
+                sql -> {
+                    PositionTables.fallBack(sql, definition.rangeCount(), phase);
+                    return PositionTables.readAll(sql);
+                });
+    }
+
+    /// Checks tables that may have been left alone for any time, before they count as ready.
+    private List<Row> admit(List<Row> rows) throws Exception {
+        for (Position seen : PositionTables.seenBy(rows)) {
+            var unused = client.read(Source.all()).after(seen).limit(0).first();
+        }
+        List<Row> admitted = wasIdle() ? fallBack(Phase.BEHIND) : rows;
+        isAdmitted = true;
+        return admitted;
+    }
+
+    /// A version that waits for an operator cannot catch up, and one bad event must not keep a
+    /// restarted application from serving.
+    private boolean wasIdle() {
+        try {
+            GroupStatus group = client.groups().status(definition.group());
+            return group.state() == GroupStatus.State.NO_MEMBERS && group.parkedStreams() == 0;
+        } catch (NotFoundException e) {
+            return true;
+        }
+    }
+
+    private void endSessionIfOver() {
+        Throwable reason = session == null ? null : session.ending();
+        if (reason == null) {
+            return;
+        }
+        endSession();
+        if (reason instanceof ProjectionException refusal) {
+            stop(refusal);
+        } else if (reason instanceof RidgelineException refusal) {
+            onRefusal(refusal);
+        } else if (reason instanceof FoldHandler.Postponed postponed) {
+            onRefusal(postponed.reason());
+        } else if (!(reason instanceof Session.Displaced)) {
+            onOutage(reason);
+        }
+    }
+
+    private void endSession() {
+        if (session != null) {
+            session.close();
+            session = null;
+        }
+    }
+
+    private void onRefusal(RidgelineException refusal) {
+        failedAtNanos = System.nanoTime();
+        if (refusal.code() == ErrorCode.HISTORY_MISMATCH) {
+            stop(
+                    new ProjectionException(
+                            refusal.code(),
+                            "its tables contain events that the cluster does not have; raise its version, or drop the schema %s (%s)"
+                                    .formatted(database.schema(), refusal.getMessage()),
+                            refusal));
+        } else if (Projections.mayPass(refusal)) {
+            obstacle = new ProjectionException(refusal.code(), refusal.getMessage(), refusal);
+        } else {
+            stop(new ProjectionException(refusal.code(), refusal.getMessage(), refusal));
+        }
+    }
+
+    private void onDatabaseFailure(Exception failure) {
+        endSession();
+        if (isPrepared || SqlFailures.mayPass(failure)) {
+            onOutage(failure);
+        } else if (failure instanceof ProjectionException refusal) {
+            stop(refusal);
+        } else {
+            stop(
+                    new ProjectionException(
+                            ErrorCode.INVALID_REQUEST,
+                            "cannot create its tables: " + SqlFailures.describe(failure),
+                            failure));
+        }
+        failedAtNanos = System.nanoTime();
+    }
+
+    private void onOutage(Throwable failure) {
+        if (outage == null) {
+            LOG.log(System.Logger.Level.WARNING, definition + " waits for its database", failure);
+        }
+        outage =
+                new ProjectionException(
+                        ErrorCode.UNAVAILABLE, SqlFailures.describe(failure), failure);
+        failedAtNanos = System.nanoTime();
+    }
+
+    private void stop(ProjectionException reason) {
+        if (stop == null && !client.isClosed()) {
+            LOG.log(System.Logger.Level.ERROR, definition + " has stopped: " + reason.getMessage());
+        }
+        stop = reason;
+        isReady = false;
+    }
+
+    @Override
+    public void onCommitted(List<Row> rows) {
+        rows.forEach(row -> writes.accumulateAndGet(row.index(), row.writes(), Math::max));
+    }
+
+    @Override
+    public void onNews() {
+        news.release();
+    }
+
+    /// Does not block.
+    ProjectionStatus status() {
+        ProjectionException stopped =
+                isClosed ? new ProjectionException(ErrorCode.CANCELLED, "it was closed") : stop;
+        if (stopped != null) {
+            return new ProjectionStatus(State.STOPPED, false, stopped, List.of());
+        }
+        ProjectionException waiting = outage;
+        Long since = readsSinceNanos;
+        if (waiting == null && since != null && System.nanoTime() - since > SILENCE_NANOS) {
+            waiting = new ProjectionException(ErrorCode.UNAVAILABLE, "it does not answer");
+        }
+        boolean ready = isReady;
+        return waiting != null
+                ? new ProjectionStatus(
+                        State.WAITING_FOR_DATABASE, ready, waiting, housekeeping.warnings())
+                : new ProjectionStatus(
+                        ready ? State.RUNNING : State.CATCHING_UP,
+                        ready,
+                        obstacle,
+                        housekeeping.warnings());
+    }
+
+    @Override
+    public void beforeFreshStart() {
+        stepping.lock();
+        try {
+            isSuspended = true;
+            endSession();
+        } finally {
+            stepping.unlock();
+        }
+    }
+
+    @Override
+    public void afterFreshStart(boolean isNew) {
+        stepping.lock();
+        try {
+            isSuspended = false;
+            if (isNew) {
+                isReady = false;
+                isPrepared = false;
+                isAdmitted = false;
+                replacesTables = true;
+                IntStream.range(0, writes.length()).forEach(range -> writes.set(range, 0));
+                failedAtNanos = System.nanoTime() - OUTAGE_NANOS;
+            }
+            step();
+        } finally {
+            stepping.unlock();
+        }
+    }
+
+    /// Lets the running transaction finish, and leaves the group.
+    void close() {
+        isClosed = true;
+        news.release();
+        stepping.lock();
+        try {
+            endSession();
+        } finally {
+            stepping.unlock();
+        }
+    }
+}

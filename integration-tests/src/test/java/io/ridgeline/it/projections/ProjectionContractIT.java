@@ -1,0 +1,202 @@
+package io.ridgeline.it.projections;
+
+import static io.ridgeline.it.projections.Accounts.PATIENCE;
+import static io.ridgeline.it.projections.Accounts.assertFails;
+import static io.ridgeline.it.projections.Accounts.until;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.zaxxer.hikari.HikariDataSource;
+import io.ridgeline.client.Erase;
+import io.ridgeline.client.ErrorCode;
+import io.ridgeline.client.ParkedSelection;
+import io.ridgeline.client.Position;
+import io.ridgeline.client.RidgelineClient;
+import io.ridgeline.client.projection.Fold;
+import io.ridgeline.client.projection.ProjectionVersion;
+import io.ridgeline.client.projection.Projections;
+import io.ridgeline.client.projection.ReadModel;
+import io.ridgeline.it.process.Node;
+import io.ridgeline.it.process.TestEnvironment;
+import io.ridgeline.storage.postgres.PgBouncer;
+import io.ridgeline.storage.postgres.TestDatabase;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// The life of a projection of each kind, on each database.
+class ProjectionContractIT {
+    private static final Node node =
+            Node.on(TestEnvironment.folder(ProjectionContractIT.class, "node").resolve("data"))
+                    .with("ridgeline.partitions", "4")
+                    .start();
+    private static final RidgelineClient client =
+            RidgelineClient.connect("127.0.0.1:" + node.port());
+
+    @AfterAll
+    static void stop() {
+        client.close();
+        node.close();
+    }
+
+    @Test
+    void onPostgreSql() throws Exception {
+        check(Accounts.urlOf(TestDatabase.shared().newSettings()), "DROP SCHEMA %s CASCADE");
+    }
+
+    @Test
+    @Tag("ci")
+    void behindPgBouncer() throws Exception {
+        TestDatabase server = TestDatabase.shared();
+        try (PgBouncer pooler =
+                new PgBouncer(server, TestEnvironment.folder(getClass(), "pgbouncer"))) {
+            // This release of PgBouncer cannot keep track of named statements.
+            check(
+                    Accounts.urlOf(pooler.route(server.newSettings(), "transaction"))
+                            + "&prepareThreshold=0",
+                    "DROP SCHEMA %s CASCADE");
+        }
+    }
+
+    @Test
+    @Tag("ci")
+    void onMariaDb() throws Exception {
+        try (MariaDb server = new MariaDb(TestEnvironment.folder(getClass(), "mariadb"))) {
+            check(server.url(), "DROP SCHEMA shop_%s");
+        }
+    }
+
+    @Test
+    void onH2() throws Exception {
+        check("jdbc:h2:mem:contract;DB_CLOSE_DELAY=-1", "DROP SCHEMA %s CASCADE");
+    }
+
+    private static void check(String url, String dropSchema) throws Exception {
+        try (HikariDataSource pool = Accounts.pool(url)) {
+            for (boolean byStream : List.of(false, true)) {
+                try (Accounts accounts = new Accounts(client)) {
+                    List<ReadModel> instances = startTogether(accounts, pool, byStream);
+                    ReadModel model = instances.getFirst();
+                    readsItsOwnWrites(accounts, model);
+                    neverSkips(accounts, model);
+                    rebuildsAnEmptiedDatabase(
+                            accounts, model, pool, dropSchema.formatted(accounts.name + "_v1"));
+                    isReplacedByAFold(accounts, instances, pool, byStream);
+                    leavesNoSettings(pool);
+                }
+            }
+        }
+    }
+
+    private static List<ReadModel> startTogether(
+            Accounts accounts, DataSource pool, boolean byStream) {
+        Stream.of("a", "b", "c", "d").forEach(account -> accounts.deposit(account, 1, 2));
+        List<ReadModel> instances =
+                Stream.generate(() ->
+                                CompletableFuture.supplyAsync(
+                                        () -> accounts.start(pool, 1, byStream),
+                                        Thread::startVirtualThread))
+                        .limit(3)
+                        .toList()
+                        .stream()
+                        .map(CompletableFuture::join)
+                        .toList();
+        for (ReadModel instance : instances) {
+            assertThat(accounts.rows(instance)).isEqualTo(accounts.log()).hasSize(4);
+        }
+        assertThat(instances.getFirst().query("SELECT note FROM notes", row -> row.getString(1)))
+                .containsExactly("a;b?");
+        return instances;
+    }
+
+    private static void readsItsOwnWrites(Accounts accounts, ReadModel model) {
+        for (int amount = 3; amount < 20; amount++) {
+            accounts.view("a");
+            assertThat(accounts.rows(model.after(accounts.deposit("a", amount))).get("a"))
+                    .endsWith(amount + ",");
+        }
+    }
+
+    private static void neverSkips(Accounts accounts, ReadModel model) {
+        accounts.retryBriefly(model);
+        accounts.inHandler = (_, amount) -> assertThat(amount).isNotEqualTo(99);
+        Position failing = accounts.deposit("b", 3, 99, 4);
+
+        assertFails(
+                ErrorCode.GROUP_BLOCKED,
+                accounts.stream("b") + " at version 3",
+                () -> model.after(failing));
+        assertThat(accounts.rows(model)).containsEntry("b", "1,2,3,");
+
+        accounts.inHandler = (_, _) -> {};
+        client.groups().retry(model.group(), ParkedSelection.ALL);
+        accounts.assertComplete(model);
+    }
+
+    private static void rebuildsAnEmptiedDatabase(
+            Accounts accounts, ReadModel model, DataSource pool, String drop) throws SQLException {
+        Accounts.execute(pool, drop);
+        accounts.deposit("c", 3);
+
+        until(() -> accounts.assertComplete(model));
+        assertThat(client.groups().status(model.group()).parkedStreams()).isZero();
+    }
+
+    private static void isReplacedByAFold(
+            Accounts accounts, List<ReadModel> old, DataSource pool, boolean byStream) {
+        Fold<Accounts.Balance> fold = accounts.startFold(pool, 2, byStream);
+        assertThat(fold.get(accounts.stream("c"))).contains(new Accounts.Balance(List.of(1, 2, 3)));
+
+        client.erasures().erase(Erase.stream(accounts.stream("c")));
+        assertThat(Projections.of(client).awaitErasures(PATIENCE)).hasSize(2);
+        assertThat(fold.get(accounts.stream("c"))).isEmpty();
+        assertThat(accounts.rows(old.getFirst())).containsOnlyKeys("a", "b", "d");
+
+        old.forEach(ReadModel::close);
+        until(() -> Projections.of(client).retire(accounts.name, 1, PATIENCE));
+        assertThat(Projections.of(client).list())
+                .map(ProjectionVersion::version)
+                .containsExactly(2);
+        assertThat(
+                        fold.query(
+                                "SELECT schema_name FROM information_schema.schemata",
+                                row -> row.getString(1).toLowerCase(Locale.ROOT)))
+                .filteredOn(schema -> schema.contains(accounts.name + "_v"))
+                .singleElement()
+                .asString()
+                .endsWith("_v2");
+
+        // A collation may take these names for equal.
+        accounts.deposit("D", 7);
+        assertThat(fold.after(accounts.deposit("d ", 8)).get(accounts.stream("d")))
+                .contains(new Accounts.Balance(List.of(1, 2)));
+    }
+
+    /// Each connection of the pool must find the application's tables, and none of a version.
+    private static void leavesNoSettings(HikariDataSource pool) throws SQLException {
+        List<Connection> all = new ArrayList<>();
+        try {
+            while (all.size() < pool.getMaximumPoolSize()) {
+                all.add(pool.getConnection());
+                try (Statement statement = all.getLast().createStatement()) {
+                    statement.execute("SELECT * FROM ridgeline_projections");
+                    assertThatThrownBy(() -> statement.execute("SELECT * FROM ridgeline_ranges"))
+                            .isInstanceOf(SQLException.class);
+                }
+            }
+        } finally {
+            for (Connection connection : all) {
+                connection.close();
+            }
+        }
+    }
+}
