@@ -297,7 +297,8 @@ public final class Group {
     }
 
     /// Like [#start(GroupHandler)], for a handler whose database has the positions. The member uses
-    /// only nodes of release 0.5 or later.
+    /// only nodes of release 0.5 or later. All members of the group must be of this kind, so
+    /// [reset][Groups#reset] a group that has had others.
     ///
     /// @throws IllegalStateException if the member has a [#concurrency], or [#resumeFrom]
     public GroupMember startRanges(RangeHandler handler) {

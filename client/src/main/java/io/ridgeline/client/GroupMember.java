@@ -247,9 +247,14 @@ public final class GroupMember implements AutoCloseable {
     private void handle(GroupCall call, GroupBatches.Batch batch) {
         // The handler's reads must show these events, and its appends must follow them.
         for (RecordedEvent event : batch.events()) {
-            feeds.session()
-                    .noteRead(
-                            event.partition(), event.history(), event.sequence(), event.ordinal());
+            if (!event.isTrimmed()) {
+                feeds.session()
+                        .noteRead(
+                                event.partition(),
+                                event.history(),
+                                event.sequence(),
+                                event.ordinal());
+            }
         }
         long beganNanos = System.nanoTime();
         GroupBatches.Result result = batches.handle(batch, () -> goesOn(call));
@@ -411,15 +416,7 @@ public final class GroupMember implements AutoCloseable {
         private void onNotice(GroupCall call, ConsumeResponse notice) {
             OwnPositions stored = positions;
             if (notice.hasJoined()) {
-                connector.onJoined(notice.getJoined());
-                if (join.getStoresRanges() && notice.getJoined().getRanges() == 0) {
-                    call.cancel(
-                            Failure.of(
-                                    ErrorCode.UNAVAILABLE,
-                                    Outcome.NOTHING_HAPPENED,
-                                    "group %s stores its positions itself, which needs a node of release 0.5 or later"
-                                            .formatted(group)));
-                }
+                connector.onJoined(call, notice.getJoined());
             } else if (notice.hasProgress() && stored != null) {
                 stored.onProgress(notice.getProgress());
             } else if (notice.hasAssigned() && call.isOpen()) {

@@ -57,7 +57,8 @@ sealed interface OwnPositions {
                                     range.getRange(),
                                     range.getGeneration(),
                                     range.getOrdinal(),
-                                    range.getCaughtUp()))
+                                    range.getCaughtUp(),
+                                    range.getHasParked()))
                     .toList();
         }
     }

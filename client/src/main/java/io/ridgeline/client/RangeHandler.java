@@ -20,8 +20,10 @@ public interface RangeHandler {
     /// @param index from 0
     /// @param generation higher for each later owner of the range
     /// @param ordinal all events of the range up to it are handled
-    /// @param isCaughtUp whether the range has come close to the present in this generation
-    record Range(int index, long generation, long ordinal, boolean isCaughtUp) {}
+    /// @param isCaughtUp whether its streams that are not parked have come close to the present in
+    ///   this generation
+    /// @param hasParked whether one of its streams is parked, or is catching up after that
+    record Range(int index, long generation, long ordinal, boolean isCaughtUp, boolean hasParked) {}
 
     /// The positions in the database.
     ///

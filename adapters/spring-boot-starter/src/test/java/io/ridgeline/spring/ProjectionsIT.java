@@ -49,6 +49,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
@@ -57,6 +58,7 @@ import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /// Projections with JPA and `JdbcClient`, on H2.
 class ProjectionsIT {
@@ -260,6 +262,22 @@ class ProjectionsIT {
                                                     "group.books.v1",
                                                     "stopped; 1 parked: book-1@1"));
                     assertThat(health(context, "ridgeline").getStatus()).isEqualTo(Status.UP);
+                });
+    }
+
+    @Test
+    void aReadWithOpenInViewIsNotStale() {
+        runner.withBean(Books.class)
+                .run(context -> {
+                    EntityManagerFactory factory = context.getBean(EntityManagerFactory.class);
+                    try (EntityManager ofRequest = factory.createEntityManager()) {
+                        TransactionSynchronizationManager.bindResource(
+                                factory, new EntityManagerHolder(ofRequest));
+                        assertThat(loansIn(context, Books.class, lend("ann"))).isOne();
+                        assertThat(loansIn(context, Books.class, lend("bob"))).isEqualTo(2);
+                    } finally {
+                        TransactionSynchronizationManager.unbindResource(factory);
+                    }
                 });
     }
 

@@ -93,14 +93,17 @@ public final class GroupCall {
         return Objects.requireNonNull(failure);
     }
 
-    /// Leaves the group after the answers so far, and waits a moment until the node has them.
-    void leave() throws InterruptedException {
-        synchronized (this) {
-            if (isOpen) {
-                unlessClientIsClosed(call::halfClose);
-            }
-            isOpen = false;
+    /// Leaves the group after the answers so far.
+    synchronized void halfClose() {
+        if (isOpen) {
+            unlessClientIsClosed(call::halfClose);
         }
+        isOpen = false;
+    }
+
+    /// Does the same, and waits a moment until the node has them.
+    void leave() throws InterruptedException {
+        halfClose();
         try {
             boolean unused = ended.await(LEAVE_MILLIS, TimeUnit.MILLISECONDS);
         } finally {

@@ -10,13 +10,18 @@ import org.jspecify.annotations.Nullable;
 
 /// Keeps a member in its group: joins at any node, and again after each failure that may pass.
 public final class GroupConnector {
+    /// Each visit to an old node makes the group store two assignments.
+    private static final long OLD_NODE_PAUSE_MILLIS = 3_000;
+
     private final FeedFactory feeds;
+    private final boolean storesRanges;
     private final Member member;
     private final CountDownLatch closed = new CountDownLatch(1);
     private final ConsumeRequest.Join.Builder join;
     private volatile @Nullable GroupCall call;
     private volatile long session;
     private volatile long groupId;
+    private volatile boolean isNodeTooOld;
 
     /// The side that handles events.
     public interface Member extends GroupCall.Receiver {
@@ -31,10 +36,21 @@ public final class GroupConnector {
         this.feeds = feeds;
         this.join = join.toBuilder();
         this.member = member;
+        storesRanges = join.getStoresRanges();
     }
 
-    /// Notes that the current call was admitted.
-    public void onJoined(ConsumeResponse.Joined joined) {
+    /// Notes that a call was admitted, or ends it if its node is too old for this member.
+    public void onJoined(GroupCall admitted, ConsumeResponse.Joined joined) {
+        if (storesRanges && joined.getRanges() == 0) {
+            isNodeTooOld = true;
+            admitted.halfClose();
+            admitted.cancel(
+                    Failure.of(
+                            ErrorCode.ASSIGNMENT_LOST,
+                            Outcome.NOTHING_HAPPENED,
+                            "a member that stores the positions of ranges needs a node of release 0.5 or later"));
+            return;
+        }
         groupId = joined.getGroupId();
         session = joined.getSession();
     }
@@ -71,7 +87,9 @@ public final class GroupConnector {
                 selector.failed(node, failure);
                 member.onDisconnected(failure);
             }
-            boolean unused = closed.await(Backoff.millis(failures), TimeUnit.MILLISECONDS);
+            long pauseMillis = isNodeTooOld ? OLD_NODE_PAUSE_MILLIS : Backoff.millis(failures);
+            isNodeTooOld = false;
+            boolean unused = closed.await(pauseMillis, TimeUnit.MILLISECONDS);
         }
     }
 

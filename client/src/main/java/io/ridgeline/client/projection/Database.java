@@ -55,6 +55,7 @@ final class Database {
         Connection connection = sql.connection();
         Dialect.Restore restore =
                 dialect().enter(sql, schema(), holdsLocks ? definition.idleMax() : Duration.ZERO);
+        sql.setSchema(schema());
         T result;
         try {
             result = work.run(sql);

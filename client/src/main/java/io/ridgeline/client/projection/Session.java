@@ -54,6 +54,7 @@ final class Session implements RangeHandler {
 
     private final Definition definition;
     private final Database database;
+    private final boolean hadParked;
     private final Listener listener;
     private final CompletableFuture<GroupMember> member = new CompletableFuture<>();
     private volatile List<Range> progress = List.of();
@@ -67,7 +68,9 @@ final class Session implements RangeHandler {
     private long progressAtNanos = System.nanoTime();
     private boolean hasBegunHandlers;
 
-    Session(Definition definition, Database database, Listener listener) {
+    /// @param hadParked whether the group had parked streams when this instance started
+    Session(Definition definition, Database database, boolean hadParked, Listener listener) {
+        this.hadParked = hadParked;
         this.definition = definition;
         this.database = database;
         this.listener = listener;
@@ -166,7 +169,9 @@ final class Session implements RangeHandler {
     public void onEvents(List<Event> events, Delivery delivery) throws Exception {
         writing.lock();
         try {
-            for (int conflicts = 0; !commit(events, conflicts < CONFLICTS_MAX); conflicts++) {
+            for (int conflicts = 0;
+                    !commit(events, delivery.isReplay(), conflicts < CONFLICTS_MAX);
+                    conflicts++) {
                 LOG.log(
                         System.Logger.Level.DEBUG,
                         "{0}: repeating a transaction after a conflict",
@@ -179,10 +184,11 @@ final class Session implements RangeHandler {
     }
 
     /// @return false to try again
-    private boolean commit(List<Event> events, boolean mayRepeat) throws Exception {
+    private boolean commit(List<Event> events, boolean isReplay, boolean mayRepeat)
+            throws Exception {
         hasBegunHandlers = false;
         try {
-            onCommitted(database.inside(true, sql -> apply(sql, events)));
+            onCommitted(database.inside(true, sql -> apply(sql, events, isReplay)));
             return true;
         } catch (Exception | Error e) {
             if (SqlFailures.isConflict(e) && events.size() > 1) {
@@ -219,14 +225,14 @@ final class Session implements RangeHandler {
         return rows;
     }
 
-    private List<Row> apply(Tables sql, List<Event> events) throws Exception {
+    private List<Row> apply(Tables sql, List<Event> events, boolean isReplay) throws Exception {
         SortedMap<Integer, Row> locked = lock(sql, events);
         BatchPositions positions =
                 new BatchPositions(sql, locked, events, Objects.requireNonNull(cluster));
         List<RecordedEvent> fresh = new ArrayList<>();
         for (Event event : positions.fresh()) {
             if (event.recorded().isTrimmed()) {
-                onTrimmed(event.recorded(), positions.isLive(event));
+                onTrimmed(event.recorded(), !isReplay && positions.isLive(event));
             } else {
                 fresh.add(event.recorded());
             }
@@ -297,7 +303,7 @@ final class Session implements RangeHandler {
             Row row = own.get(range.index());
             if (row != null
                     && row.generation() == range.generation()
-                    && ((range.isCaughtUp() && row.phase() != Phase.LIVE)
+                    && (phaseAfter(row, range) != row.phase()
                             || (isDue && range.ordinal() > row.ordinal()))) {
                 news.put(range.index(), range);
             }
@@ -319,16 +325,19 @@ final class Session implements RangeHandler {
         }
     }
 
+    /// A rebuild is not finished while it has parked an event.
+    private Phase phaseAfter(Row row, Range range) {
+        boolean isComplete = !range.hasParked() || (hadParked && row.phase() == Phase.BEHIND);
+        return range.isCaughtUp() && isComplete ? Phase.LIVE : row.phase();
+    }
+
     private List<Row> write(Tables sql, Map<Integer, Range> news) throws SQLException {
         SortedMap<Integer, Row> rows = PositionTables.lock(sql, news.keySet());
         List<Row> written = new ArrayList<>();
         for (Row row : rows.values()) {
             Range range = Objects.requireNonNull(news.get(row.index()));
             if (row.isAsLeft(own.get(row.index()))) {
-                written.add(
-                        row.next()
-                                .passing(range.ordinal())
-                                .in(range.isCaughtUp() ? Phase.LIVE : row.phase()));
+                written.add(row.next().passing(range.ordinal()).in(phaseAfter(row, range)));
             }
         }
         PositionTables.write(sql, rows, written);

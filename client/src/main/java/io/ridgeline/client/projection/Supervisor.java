@@ -62,6 +62,7 @@ final class Supervisor implements Session.Listener, FreshStartListener {
     private @Nullable Session session;
     private boolean isPrepared;
     private boolean isAdmitted;
+    private boolean hadParked;
     private boolean isSuspended;
     private boolean replacesTables;
     private long failedAtNanos = System.nanoTime() - OUTAGE_NANOS;
@@ -161,7 +162,7 @@ final class Supervisor implements Session.Listener, FreshStartListener {
             isReady = false;
         }
         if (session == null) {
-            Session next = new Session(definition, database, this);
+            Session next = new Session(definition, database, hadParked, this);
             next.start(client);
             session = next;
         } else {
@@ -176,6 +177,7 @@ final class Supervisor implements Session.Listener, FreshStartListener {
         long[] known = IntStream.range(0, writes.length()).mapToLong(writes::get).toArray();
         List<Row> rows = isPrepared ? readOrNone() : List.of();
         if (rows.size() != known.length) {
+            isReady = false;
             endSession();
             schemas.prepare(replacesTables);
             replacesTables = false;
@@ -230,18 +232,24 @@ final class Supervisor implements Session.Listener, FreshStartListener {
         for (Position seen : PositionTables.seenBy(rows)) {
             var unused = client.read(Source.all()).after(seen).limit(0).first();
         }
-        List<Row> admitted = wasIdle() ? fallBack(Phase.BEHIND) : rows;
+        // Another instance may have marked the rows, and joined, since they were read.
+        List<Row> admitted =
+                wasIdle()
+                        ? fallBack(Phase.BEHIND)
+                        : database.inside(false, PositionTables::readAll);
         isAdmitted = true;
         return admitted;
     }
 
-    /// A version that waits for an operator cannot catch up, and one bad event must not keep a
-    /// restarted application from serving.
+    /// One bad event must not keep a restarted application from serving. So a group that has
+    /// stopped does not count, and one with parked streams catches up without them.
     private boolean wasIdle() {
         try {
             GroupStatus group = client.groups().status(definition.group());
-            return group.state() == GroupStatus.State.NO_MEMBERS && group.parkedStreams() == 0;
+            hadParked = group.parkedStreams() > 0;
+            return group.memberCount() == 0 && group.parkedStreams() < group.parkedMax();
         } catch (NotFoundException e) {
+            hadParked = false;
             return true;
         }
     }

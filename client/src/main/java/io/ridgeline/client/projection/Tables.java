@@ -22,6 +22,7 @@ public final class Tables {
     private final Connection connection;
     private @Nullable PreparedStatement batch;
     private String batchSql = "";
+    private String comment = "";
     private Flushable pending = () -> {};
     private boolean isCatchingUp;
 
@@ -42,7 +43,7 @@ public final class Tables {
     ///
     /// @return the number of rows that it has changed
     public int update(String sql, @Nullable Object... arguments) throws SQLException {
-        try (PreparedStatement statement = connection().prepareStatement(sql)) {
+        try (PreparedStatement statement = connection().prepareStatement(comment + sql)) {
             bind(statement, arguments);
             return statement.executeUpdate();
         }
@@ -54,7 +55,7 @@ public final class Tables {
     public void batch(String sql, @Nullable Object... arguments) throws SQLException {
         PreparedStatement statement = batch;
         if (statement == null || !sql.equals(batchSql)) {
-            statement = connection().prepareStatement(sql);
+            statement = connection().prepareStatement(comment + sql);
             batch = statement;
             batchSql = sql;
         }
@@ -67,7 +68,7 @@ public final class Tables {
     /// @param <T> the type of a row
     public <T extends @Nullable Object> List<T> query(
             String sql, RowMapper<T> mapper, @Nullable Object... arguments) throws SQLException {
-        try (PreparedStatement statement = connection().prepareStatement(sql)) {
+        try (PreparedStatement statement = connection().prepareStatement(comment + sql)) {
             bind(statement, arguments);
             try (ResultSet row = statement.executeQuery()) {
                 List<T> rows = new ArrayList<>();
@@ -88,6 +89,11 @@ public final class Tables {
     /// {@return whether a handler's event belongs to a rebuild, or to the backlog after a downtime}
     public boolean isCatchingUp() {
         return isCatchingUp;
+    }
+
+    /// Drivers keep prepared statements by their text, which has other columns in another schema.
+    void setSchema(String schema) {
+        comment = "/* " + schema + " */ ";
     }
 
     void setCatchingUp(boolean value) {

@@ -5,6 +5,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /// Creates and drops the schemas of a projection's versions. A row in the table
 /// `ridgeline_projections` lists each version, and serves as the lock for both. Thread-safe.
@@ -38,7 +39,7 @@ final class VersionSchemas {
         }
         underLock(
                 definition.version(),
-                sql -> replaces || !hasPositions(sql),
+                sql -> replaces || !aside(sql, this::hasPositions),
                 sql -> {
                     drop(sql, database.schema());
                     sql.execute("CREATE SCHEMA " + database.schema());
@@ -83,12 +84,20 @@ final class VersionSchemas {
                                     version)
                             .isEmpty();
             if (isListed && isNeeded.run(sql)) {
-                return database.dialect().hasTransactionalDdl()
-                        ? change.run(sql)
-                        : database.outside(change);
+                return aside(sql, change);
             }
             return null;
         });
+    }
+
+    /// Works on a schema while a transaction holds its lock. Except in PostgreSQL, that takes
+    /// another transaction: a change would commit the first, or wait for the tables that it has
+    /// read.
+    private <T extends @Nullable Object> T aside(Tables locking, Database.Work<T> work)
+            throws Exception {
+        return database.dialect().hasTransactionalDdl()
+                ? work.run(locking)
+                : database.outside(work);
     }
 
     private boolean hasPositions(Tables sql) throws SQLException {

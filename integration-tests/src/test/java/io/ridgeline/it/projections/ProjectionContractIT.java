@@ -16,6 +16,7 @@ import io.ridgeline.client.projection.Fold;
 import io.ridgeline.client.projection.ProjectionVersion;
 import io.ridgeline.client.projection.Projections;
 import io.ridgeline.client.projection.ReadModel;
+import io.ridgeline.client.projection.Transactions;
 import io.ridgeline.it.process.Node;
 import io.ridgeline.it.process.TestEnvironment;
 import io.ridgeline.storage.postgres.PgBouncer;
@@ -50,7 +51,7 @@ class ProjectionContractIT {
 
     @Test
     void onPostgreSql() throws Exception {
-        check(Accounts.urlOf(TestDatabase.shared().newSettings()), "DROP SCHEMA %s CASCADE");
+        check(Accounts.urlOf(TestDatabase.shared().newSettings()), "");
     }
 
     @Test
@@ -63,7 +64,7 @@ class ProjectionContractIT {
             check(
                     Accounts.urlOf(pooler.route(server.newSettings(), "transaction"))
                             + "&prepareThreshold=0",
-                    "DROP SCHEMA %s CASCADE");
+                    "");
         }
     }
 
@@ -71,25 +72,42 @@ class ProjectionContractIT {
     @Tag("ci")
     void onMariaDb() throws Exception {
         try (MariaDb server = new MariaDb(TestEnvironment.folder(getClass(), "mariadb"))) {
-            check(server.url(), "DROP SCHEMA shop_%s");
+            check(server.url(), "shop_");
         }
     }
 
     @Test
     void onH2() throws Exception {
-        check("jdbc:h2:mem:contract;DB_CLOSE_DELAY=-1", "DROP SCHEMA %s CASCADE");
+        check("jdbc:h2:mem:contract;DB_CLOSE_DELAY=-1", "");
     }
 
-    private static void check(String url, String dropSchema) throws Exception {
+    private static void check(String url, String schemaPrefix) throws Exception {
         try (HikariDataSource pool = Accounts.pool(url)) {
             for (boolean byStream : List.of(false, true)) {
                 try (Accounts accounts = new Accounts(client)) {
+                    assertFails(
+                            ErrorCode.INVALID_REQUEST,
+                            "cannot create its tables",
+                            () ->
+                                    accounts.start(
+                                            accounts.withTables(Transactions.of(pool), 1, byStream)
+                                                    .tablesSql("CREATE TABEL x")
+                                                    .build()));
                     List<ReadModel> instances = startTogether(accounts, pool, byStream);
                     ReadModel model = instances.getFirst();
                     readsItsOwnWrites(accounts, model);
                     neverSkips(accounts, model);
+                    String schema = schemaPrefix + accounts.name + "_v1";
                     rebuildsAnEmptiedDatabase(
-                            accounts, model, pool, dropSchema.formatted(accounts.name + "_v1"));
+                            accounts,
+                            model,
+                            pool,
+                            "DROP SCHEMA " + schema + (schemaPrefix.isEmpty() ? " CASCADE" : ""));
+                    rebuildsAnEmptiedDatabase(
+                            accounts,
+                            model,
+                            pool,
+                            "TRUNCATE TABLE " + schema + ".ridgeline_ranges");
                     isReplacedByAFold(accounts, instances, pool, byStream);
                     leavesNoSettings(pool);
                 }
@@ -154,7 +172,8 @@ class ProjectionContractIT {
     private static void isReplacedByAFold(
             Accounts accounts, List<ReadModel> old, DataSource pool, boolean byStream) {
         Fold<Accounts.Balance> fold = accounts.startFold(pool, 2, byStream);
-        assertThat(fold.get(accounts.stream("c"))).contains(new Accounts.Balance(List.of(1, 2, 3)));
+        assertThat(fold.get(accounts.stream("c")))
+                .contains(new Accounts.Balance(List.of(1, 2, 3, 3)));
 
         client.erasures().erase(Erase.stream(accounts.stream("c")));
         assertThat(Projections.of(client).awaitErasures(PATIENCE)).hasSize(2);

@@ -247,7 +247,7 @@ class ProjectionFailuresIT {
         Append append = client.append(accounts.stream("first")).partitionKey("many");
         for (int i = 0; i < 200; i++) {
             append.stream(accounts.stream(batch + "." + i))
-                    .event("Deposited", "{\"amount\":" + i + "}");
+                    .event("Deposited", "{\"amount\":" + batch + "}");
         }
         return append.send().position();
     }

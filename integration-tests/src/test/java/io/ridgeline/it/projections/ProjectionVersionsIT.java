@@ -146,6 +146,32 @@ class ProjectionVersionsIT {
     }
 
     @Test
+    void goingBackToAVersionWithAParkedStreamWaitsForItsOtherStreams() {
+        ReadModel first = accounts.start(pool, 1, true).after(accounts.deposit("a", 1));
+        accounts.retryBriefly(first);
+        assertFails(
+                ErrorCode.GROUP_BLOCKED,
+                "parked",
+                () ->
+                        first.after(
+                                client.append(accounts.stream("bad"))
+                                        .event("Renamed", "{}")
+                                        .send()
+                                        .position()));
+        first.close();
+        until(() -> assertThat(Projections.of(client).get(accounts.name, 1).isRunning()).isFalse());
+        accounts.deposit("a", 2, 3);
+        CompletableFuture<Boolean> gate = new CompletableFuture<>();
+
+        ReadModel back = startSlowly(1, true, gate);
+
+        assertFails(
+                ErrorCode.TIMEOUT, "catching up", () -> back.awaitReady(Duration.ofMillis(500)));
+        gate.complete(true);
+        assertThat(accounts.rows(back)).isEqualTo(Map.of("a", "1,2,3,"));
+    }
+
+    @Test
     void aForgottenVersionIsReportedUntilTheCommandRetiresIt() {
         ReadModel old = accounts.start(pool, 1, false).after(accounts.deposit("a", 1));
         String[] retire = {"projection", "retire", accounts.name, "1", "--yes"};

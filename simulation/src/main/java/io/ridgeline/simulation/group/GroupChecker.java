@@ -311,7 +311,9 @@ final class GroupChecker {
             } else if (!inBatch.containsKey(stream)) {
                 requireOneOwner(session, batch.generation(), event);
             }
-            if (versions(run.skipped, stream).get(event.version())) {
+            // A resumed range may try a parked event again while an operator skips it (G18).
+            if (run.application.ranges == null
+                    && versions(run.skipped, stream).get(event.version())) {
                 throw new Violation("skipped events stay skipped", session + " gets " + event);
             }
             if (event.ordinal() <= batch.replayUntil() && !wasPassed(run.application, event)) {

@@ -97,8 +97,9 @@ public final class RangeScripts extends ScriptedGroup {
         awaitEverything();
     }
 
-    /// A failed event is skipped while the group has no member.
+    /// A failed event is skipped while the group has no member, and the database is emptied later.
     public void skipWithoutMember() {
+        RangeDatabase.Content empty = database.backUp();
         SimMember member = start();
         application.fails = event -> event.version() == 0;
         cluster.produce(first);
@@ -108,7 +109,11 @@ public final class RangeScripts extends ScriptedGroup {
         run(1);
         groups.unpark(application, true, _ -> true);
         run(1);
-        join(application, 2);
+        SimMember next = join(application, 2);
+        awaitEverything();
+        next.kill(true);
+        database.restore(empty);
+        join(application, 1);
         awaitEverything();
     }
 
@@ -147,5 +152,8 @@ public final class RangeScripts extends ScriptedGroup {
         application.erased.add(ordinal);
         application.placeholders.put(ordinal, placeholder.encode());
         await("a member learns of a trimmed event", 5, () -> delivered.contains(placeholder));
+        application.nanos = _ -> MILLI;
+        application.fails = placeholder::equals;
+        awaitParked();
     }
 }

@@ -128,13 +128,15 @@ final class Backlogs implements Parking, EventFeed.Sink {
 
     @Override
     public void onResumed(OwnedRange range, long after) {
-        all.values().stream()
-                .filter(backlog -> backlog.range.equals(range))
-                .map(backlog -> backlog.state)
-                .filter(state -> !state.isParked() || state.after() != after)
-                .map(ParkedStream::stream)
-                .toList()
-                .forEach(this::remove);
+        for (Backlog backlog : List.copyOf(all.values())) {
+            ParkedStream state = backlog.state;
+            if (backlog.range.equals(range) && (!state.isParked() || state.after() != after)) {
+                if (state.state() == ParkedStream.State.SKIPPING) {
+                    range.omit(state.ordinal());
+                }
+                remove(state.stream());
+            }
+        }
     }
 
     @Override

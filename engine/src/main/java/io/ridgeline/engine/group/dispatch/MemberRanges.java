@@ -130,7 +130,7 @@ final class MemberRanges implements DeliveryQueue.Owner {
                 owned().filter(range -> range.awaitsPosition)
                         .map(range ->
                                 new RangePosition(
-                                        range.index, range.generation, range.floor, false))
+                                        range.index, range.generation, range.floor, false, false))
                         .toList());
     }
 
@@ -339,6 +339,7 @@ final class MemberRanges implements DeliveryQueue.Owner {
                 return true;
             }
             event.payload = placeholder;
+            event.isPlaceholder = true;
         }
         event.removals = removals;
         return false;
@@ -387,7 +388,8 @@ final class MemberRanges implements DeliveryQueue.Owner {
         int count = event.range.attempts.onFailed(event.stream, event.ordinal);
         // The error of an erased event may quote it, and must not be stored (G14).
         if ((count < settings.attempts() && !parks)
-                || host.isRemoved(event.stream, event.version, event.ordinal)) {
+                || (!event.isPlaceholder
+                        && host.isRemoved(event.stream, event.version, event.ordinal))) {
             queue.delay(event, nowNanos, settings.backoffNanos(count));
             return;
         }

@@ -56,7 +56,7 @@ final class OwnedRange {
     boolean isCaughtUp;
 
     /// The events that are not to be delivered, sorted.
-    private final long[] omitted;
+    private long[] omitted;
 
     private long[] handled = new long[0];
     private int handledCount;
@@ -90,6 +90,14 @@ final class OwnedRange {
     /// {@return whether it has yet to read up to its goal}
     boolean lacksGoal() {
         return cursor != null && goal > position();
+    }
+
+    void omit(long ordinal) {
+        omitted =
+                LongStream.concat(Arrays.stream(omitted), LongStream.of(ordinal))
+                        .sorted()
+                        .distinct()
+                        .toArray();
     }
 
     boolean omits(long ordinal) {

@@ -22,6 +22,9 @@ final class PendingEvent {
     /// The host's count of removals when the payload was last known to be intact.
     long removals;
 
+    /// Whether the payload is known to be such a placeholder.
+    boolean isPlaceholder;
+
     /// Set while [StoredPositions] looks at its batch.
     boolean isBeingSent;
 

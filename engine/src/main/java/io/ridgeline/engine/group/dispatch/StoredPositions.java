@@ -56,31 +56,43 @@ final class StoredPositions {
 
     /// {@return the positions of some ranges} Those that were too slow get a new goal.
     List<RangePosition> advance(List<OwnedRange> resumed, long present, long nowNanos) {
-        long[] firstOpen = firstParked();
-        queue.forEach(event -> lower(firstOpen, event.range.index, event.ordinal));
+        long[] firstParked = firstParked();
+        long[] firstQueued = none();
+        queue.forEach(event -> lower(firstQueued, event.range.index, event.ordinal));
         List<RangePosition> positions = new ArrayList<>();
         for (OwnedRange range : resumed) {
-            long ordinal = Math.min(range.position(), firstOpen[range.index] - 1);
+            long ordinal = Math.min(range.position(), firstQueued[range.index] - 1);
             if (!range.isCaughtUp && ordinal >= range.goal) {
                 range.isCaughtUp = nowNanos - range.goalSetNanos <= CATCH_UP_NANOS;
                 if (!range.isCaughtUp) {
                     setGoal(range, present, nowNanos);
                 }
             }
+            long parked = firstParked[range.index];
             positions.add(
-                    new RangePosition(range.index, range.generation, ordinal, range.isCaughtUp));
+                    new RangePosition(
+                            range.index,
+                            range.generation,
+                            Math.min(ordinal, parked - 1),
+                            range.isCaughtUp,
+                            parked != Long.MAX_VALUE));
         }
         return positions;
     }
 
     /// {@return for each range, the lowest ordinal that its parked streams may need}
     private long[] firstParked() {
-        long[] first = new long[rangeCount];
-        Arrays.fill(first, Long.MAX_VALUE);
+        long[] first = none();
         for (ParkedStream stream : parking.states()) {
             lower(first, rangeOf.applyAsInt(stream), stream.after() + 1);
         }
         return first;
+    }
+
+    private long[] none() {
+        long[] ordinals = new long[rangeCount];
+        Arrays.fill(ordinals, Long.MAX_VALUE);
+        return ordinals;
     }
 
     private static void lower(long[] ordinals, int range, long ordinal) {

@@ -4,6 +4,7 @@ import io.ridgeline.engine.group.Attempts;
 import io.ridgeline.engine.group.ParkedStream;
 import io.ridgeline.engine.group.Report;
 import io.ridgeline.spi.event.StreamKey;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,9 @@ final class ProgressUpdate {
 
     /// The ranges whose progress counts, with their new checkpoints.
     private final Map<HashRange, Long> accepted = new LinkedHashMap<>();
+
+    /// Those of them that may go back, since a member's own position replaces the checkpoint.
+    private final Set<HashRange> resumed = new HashSet<>();
 
     private long room;
     private boolean isChanged;
@@ -47,8 +51,9 @@ final class ProgressUpdate {
             replaceParked(report.parked());
         }
         accepted.forEach((range, after) -> {
-            isChanged |= after > range.after;
-            range.after = Math.max(range.after, after);
+            long next = resumed.contains(range) ? after : Math.max(range.after, after);
+            isChanged |= next != range.after;
+            range.after = next;
         });
         boolean isReleased = false;
         for (Report.Progress progress : current) {
@@ -103,8 +108,7 @@ final class ProgressUpdate {
             long passed = group.passed();
             group.replayUntil =
                     Math.max(group.replayUntil, progress.after() < passed ? passed : -1);
-            isChanged |= progress.after() != range.after;
-            range.after = progress.after();
+            resumed.add(range);
         }
         accepted.put(range, progress.after());
     }

@@ -257,6 +257,7 @@ final class MemberSession implements Dispatcher.Host {
                                 .setGeneration(position.generation())
                                 .setOrdinal(position.ordinal())
                                 .setCaughtUp(position.isCaughtUp())
+                                .setHasParked(position.hasParked())
                                 .build())
                 .toList();
     }
