@@ -151,9 +151,9 @@ public final class RangeScripts extends ScriptedGroup {
         Delivered placeholder = new Delivered(delivered.getFirst().run(), first, 1, ordinal);
         application.erased.add(ordinal);
         application.placeholders.put(ordinal, placeholder.encode());
-        await("a member learns of a trimmed event", 5, () -> delivered.contains(placeholder));
         application.nanos = _ -> MILLI;
         application.fails = placeholder::equals;
+        await("a member learns of a trimmed event", 5, () -> delivered.contains(placeholder));
         awaitParked();
     }
 }
