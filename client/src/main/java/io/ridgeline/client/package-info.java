@@ -10,6 +10,7 @@
 /// | connect | [RidgelineClient] |  |
 /// | write and read events as records | [io.ridgeline.client.typed.TypedClient] | [Aggregate], [RecordedEvent], [AppendResult], [Position] |
 /// | decide by the events of several streams | [io.ridgeline.client.typed.TypedDecisions] | [Query], [Tag] |
+/// | keep a read model in SQL | [io.ridgeline.client.projection.ReadModel] |  |
 /// | handle events in a consumer group | [Group] | [GroupHandler], [GroupMember], [GroupStart], [GroupAffinity], [Delivery] |
 /// | follow events in one process | [SubscriptionBuilder] | [Source], [Subscription], [EventHandler] |
 /// | read events of an older schema | [Upcasters] | [UpcastException] |
@@ -28,6 +29,7 @@
 /// | append to several partition keys at once | [AppendAcross] | [TransactionTag], [WholeTransactions] |
 /// | import many events | [Appender] |  |
 /// | read and list streams | [Read] | [EventIterator], [StreamHistory], [StreamRange], [StreamPage] |
+/// | keep a read model in another kind of database | [RangeHandler] | [FreshStartListener] |
 /// | query one partition key | [PartitionKey] | [QueryResult], [KeyOffsets] |
 ///
 /// ## For operators

@@ -27,7 +27,7 @@ record Definition(
         Duration idleMax) {
     /// Changes the tables.
     interface Handler {
-        /// @param events new events and notices, in their order
+        /// Applies new events and notices, in their order.
         void apply(List<RecordedEvent> events, Tables sql) throws Exception;
 
         /// {@return facts in the tables that an operator should know}

@@ -110,7 +110,8 @@ final class FoldHandler<S, E> implements Definition.Handler {
             Entry entry = Objects.requireNonNull(entries.get(StreamId.of(event)));
             if (entry.isLost) {
                 continue;
-            } else if (event.isErasureNotice()) {
+            }
+            if (event.isErasureNotice()) {
                 refold(entry, event.ordinal(), sql);
             } else {
                 entry.apply(event);

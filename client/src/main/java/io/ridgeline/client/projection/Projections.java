@@ -33,7 +33,7 @@ public final class Projections {
                 .flatMap(group -> ProjectionVersion.of(group).stream())
                 .sorted(
                         Comparator.comparing(ProjectionVersion::name)
-                                .thenComparing(ProjectionVersion::version))
+                                .thenComparingInt(ProjectionVersion::version))
                 .toList();
     }
 

@@ -15,10 +15,9 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.stream.IntStream;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps an instance in the group of its version while the database works. Its thread reads the
@@ -46,8 +45,7 @@ final class Supervisor implements Session.Listener, FreshStartListener {
     private final Housekeeping housekeeping;
     private final Semaphore news = new Semaphore(0);
 
-    /// The highest count of writes that each row is known to have had.
-    private final AtomicLongArray writes;
+    private final KnownRows known = new KnownRows();
 
     private volatile boolean isReady;
     private volatile boolean isClosed;
@@ -73,7 +71,6 @@ final class Supervisor implements Session.Listener, FreshStartListener {
         this.database = database;
         schemas = new VersionSchemas(database, definition);
         housekeeping = new Housekeeping(client, definition, database, schemas);
-        writes = new AtomicLongArray(definition.rangeCount());
     }
 
     /// Takes the first step, and leaves the others to a thread.
@@ -174,9 +171,9 @@ final class Supervisor implements Session.Listener, FreshStartListener {
     /// {@return the rows of all ranges} It creates the tables if they are missing, and begins anew
     /// if the rows have gone back.
     private List<Row> readRows() throws Exception {
-        long[] known = IntStream.range(0, writes.length()).mapToLong(writes::get).toArray();
+        Predicate<Row> isRestored = known.isRestored();
         List<Row> rows = isPrepared ? readOrNone() : List.of();
-        if (rows.size() != known.length) {
+        if (rows.size() != definition.rangeCount()) {
             isReady = false;
             endSession();
             schemas.prepare(replacesTables);
@@ -188,7 +185,7 @@ final class Supervisor implements Session.Listener, FreshStartListener {
             }
             isPrepared = true;
         }
-        if (rows.stream().anyMatch(row -> row.writes() < known[row.index()])) {
+        if (rows.stream().anyMatch(isRestored)) {
             LOG.log(
                     System.Logger.Level.WARNING,
                     definition
@@ -196,7 +193,7 @@ final class Supervisor implements Session.Listener, FreshStartListener {
             isReady = false;
             endSession();
             rows = fallBack(Phase.BUILDING);
-            rows.forEach(row -> writes.set(row.index(), row.writes()));
+            known.clear();
             stop = null;
         }
         onCommitted(rows);
@@ -330,7 +327,7 @@ final class Supervisor implements Session.Listener, FreshStartListener {
 
     @Override
     public void onCommitted(List<Row> rows) {
-        rows.forEach(row -> writes.accumulateAndGet(row.index(), row.writes(), Math::max));
+        known.add(rows);
     }
 
     @Override
@@ -382,7 +379,7 @@ final class Supervisor implements Session.Listener, FreshStartListener {
                 isPrepared = false;
                 isAdmitted = false;
                 replacesTables = true;
-                IntStream.range(0, writes.length()).forEach(range -> writes.set(range, 0));
+                known.clear();
                 failedAtNanos = System.nanoTime() - OUTAGE_NANOS;
             }
             step();

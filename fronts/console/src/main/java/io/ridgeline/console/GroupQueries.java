@@ -42,7 +42,7 @@ final class GroupQueries {
                                 .flatMap(group -> ProjectionVersion.of(group).stream())
                                 .sorted(
                                         Comparator.comparing(ProjectionVersion::name)
-                                                .thenComparing(ProjectionVersion::version))
+                                                .thenComparingInt(ProjectionVersion::version))
                                 .limit(GROUPS_MAX)
                                 .map(GroupJson::of)
                                 .toList())

@@ -51,6 +51,7 @@ class CommandFailuresIT {
                     entry("TEXT", "text"),
                     entry("NAME", "ann"),
                     entry("NODE", "n1"),
+                    entry("VERSION", "1"),
                     entry("ID", "1"),
                     entry("UUID", new UUID(1, 2).toString()),
                     entry("PARTITION", "0"),

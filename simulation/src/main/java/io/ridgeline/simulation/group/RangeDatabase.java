@@ -65,7 +65,12 @@ final class RangeDatabase {
     /// {@return whether a row that a member has written has gone back since}
     boolean wasRestored(Map<Integer, Row> own) {
         return own.entrySet().stream()
-                .anyMatch(each -> row(each.getKey()).write() < each.getValue().write());
+                .anyMatch(each -> {
+                    Row row = row(each.getKey());
+                    // An earlier owner that was frozen may have written to the restored row.
+                    return row.write() < each.getValue().write()
+                            || row.generation() < each.getValue().generation();
+                });
     }
 
     /// {@return false if the row of the range is not as the caller has left it}

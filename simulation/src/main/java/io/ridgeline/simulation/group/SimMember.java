@@ -247,8 +247,8 @@ final class SimMember {
             error = handle(event, batch.generation());
             if (error == null && application.ranges != null) {
                 if (!application.ranges.commit(event, batch.places().get(handled), call.rows)) {
-                    running--;
                     leave(call);
+                    onHandlerEnded();
                     return;
                 }
                 groups.checker().onAcknowledged(event);
@@ -264,6 +264,10 @@ final class SimMember {
                 error,
                 isPartial ? random.between(1, 20) : 0);
         isConfused = false;
+        onHandlerEnded();
+    }
+
+    private void onHandlerEnded() {
         running--;
         if (isClosing) {
             close();
