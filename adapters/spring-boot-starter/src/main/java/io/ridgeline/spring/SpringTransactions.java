@@ -81,7 +81,7 @@ record SpringTransactions(PlatformTransactionManager manager, DataSource source)
                         "the transactions of %s do not include the DataSource; mark a manager and its DataSource as @Primary"
                                 .formatted(manager.getClass().getName()));
             }
-            T result = work.run(connection, transaction::flush);
+            T result = work.run(connection, transaction);
             if (transaction.isRollbackOnly()) {
                 // A commit would roll back, and might not say so.
                 throw new IllegalStateException("the transaction is marked for rollback");

@@ -141,6 +141,8 @@ public final class ProjectionClass {
         return Stream.concat(events.stream(), erasures.stream()).toList();
     }
 
+    /// {@return the model, which is not started yet}
+    ///
     /// @param invokers gives the means to call a handler, and is asked for each event
     ReadModel build(ProjectionBuilder builder, Function<Method, GroupMethod.Invoker> invokers) {
         Arrays.stream(projection.streamPrefixes())

@@ -7,6 +7,7 @@ import io.ridgeline.client.GroupMember;
 import io.ridgeline.client.RangeHandler;
 import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RidgelineClient;
+import io.ridgeline.client.RidgelineException;
 import io.ridgeline.client.projection.PositionTables.Phase;
 import io.ridgeline.client.projection.PositionTables.Row;
 import java.sql.SQLException;
@@ -15,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.UUID;
@@ -106,6 +108,11 @@ final class Session implements RangeHandler {
                                 : new ProjectionException(
                                         ErrorCode.CANCELLED, "its member was closed"))
                 .join();
+    }
+
+    /// {@return the reason why its member is trying to join; empty while it is in the group}
+    Optional<RidgelineException> problem() {
+        return member.join().problem();
     }
 
     /// Lets the running transaction finish, and leaves the group.

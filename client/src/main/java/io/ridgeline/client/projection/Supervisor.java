@@ -165,7 +165,7 @@ final class Supervisor implements Session.Listener, FreshStartListener {
         } else {
             session.storeProgress(rows);
         }
-        obstacle = null;
+        obstacle = session.problem().map(Supervisor::wrap).orElse(null);
     }
 
     /// {@return the rows of all ranges} It creates the tables if they are missing, and begins anew
@@ -285,10 +285,14 @@ final class Supervisor implements Session.Listener, FreshStartListener {
                                     .formatted(database.schema(), refusal.getMessage()),
                             refusal));
         } else if (Projections.mayPass(refusal)) {
-            obstacle = new ProjectionException(refusal.code(), refusal.getMessage(), refusal);
+            obstacle = wrap(refusal);
         } else {
-            stop(new ProjectionException(refusal.code(), refusal.getMessage(), refusal));
+            stop(wrap(refusal));
         }
+    }
+
+    private static ProjectionException wrap(RidgelineException refusal) {
+        return new ProjectionException(refusal.code(), refusal.getMessage(), refusal);
     }
 
     private void onDatabaseFailure(Exception failure) {

@@ -213,7 +213,7 @@ class ApplicationConsoleIT {
 
             browser.awaitText(
                     "main",
-                    "Projections",
+                    "Caught up in",
                     "sales\tv1\tneither running nor retired\t0\t1",
                     "sales\tv2\tlive\t1\t0");
             browser.screenshot("projections");

@@ -66,6 +66,7 @@ final class StoredPositions {
                 range.isCaughtUp = nowNanos - range.goalSetNanos <= CATCH_UP_NANOS;
                 if (!range.isCaughtUp) {
                     setGoal(range, present, nowNanos);
+                    range.isCaughtUp = ordinal >= range.goal;
                 }
             }
             long parked = firstParked[range.index];
