@@ -119,7 +119,9 @@ public final class ProjectionClass {
                 "must run in the transaction of its position; remove the annotation that gives it another thread or transaction");
     }
 
-    /// @throws IllegalArgumentException unless a rule for a handler holds
+    /// Checks a rule for a handler.
+    ///
+    /// @throws IllegalArgumentException unless it holds
     public static void require(Method method, boolean holds, String problem) {
         if (!holds) {
             throw new IllegalArgumentException(
