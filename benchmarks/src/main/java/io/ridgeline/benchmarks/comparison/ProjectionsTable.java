@@ -9,6 +9,7 @@ import io.ridgeline.client.projection.ProjectionBuilder;
 import io.ridgeline.client.projection.ReadModel;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryMXBean;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -143,10 +144,7 @@ final class ProjectionsTable {
                 true,
                 () -> {
                     if (handled.incrementAndGet() % (EVENTS / 10) == 0) {
-                        ManagementFactory.getMemoryMXBean().gc();
-                        mebibytes.add(
-                                ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed()
-                                        / (double) (1 << 20));
+                        mebibytes.add(liveMebibytes());
                     }
                 });
         return "| live heap of the application at the last event, to that after a tenth | %.1f MiB | %.1f MiB | %.2f | constant |\n"
@@ -154,5 +152,16 @@ final class ProjectionsTable {
                         mebibytes.getLast(),
                         mebibytes.getFirst(),
                         mebibytes.getLast() / mebibytes.getFirst());
+    }
+
+    /// The serial collector leaves some garbage in place, except in every fourth full collection.
+    private static double liveMebibytes() {
+        MemoryMXBean memory = ManagementFactory.getMemoryMXBean();
+        long least = Long.MAX_VALUE;
+        for (int collection = 0; collection < 4; collection++) {
+            memory.gc();
+            least = Math.min(least, memory.getHeapMemoryUsage().getUsed());
+        }
+        return least / (double) (1 << 20);
     }
 }
