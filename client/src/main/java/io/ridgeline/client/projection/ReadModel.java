@@ -1,6 +1,5 @@
 package io.ridgeline.client.projection;
 
-import io.ridgeline.client.AppendResult;
 import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.Position;
 import io.ridgeline.client.RidgelineClient;

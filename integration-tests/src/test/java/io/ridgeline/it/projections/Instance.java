@@ -26,7 +26,7 @@ final class Instance {
         return 2 * release - (byStream ? 0 : 1);
     }
 
-    /// @param args the nodes, the database, and the release
+    /// Takes the nodes, the database, and the release.
     public static void main(String[] args) throws InterruptedException {
         Accounts accounts = new Accounts(RidgelineClient.connect(args[0]), NAME);
         DataSource pool = Accounts.pool(args[1]);

@@ -22,6 +22,7 @@ import io.ridgeline.it.process.Cli;
 import io.ridgeline.it.process.Node;
 import io.ridgeline.it.process.TestEnvironment;
 import io.ridgeline.storage.postgres.TestDatabase;
+import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -39,10 +40,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Rebuilds, retirements, erasures and trims, on PostgreSQL.
 class ProjectionVersionsIT {
+    private static final Path FOLDER = TestEnvironment.folder(ProjectionVersionsIT.class, "node");
     private static final Node node =
-            Node.on(TestEnvironment.folder(ProjectionVersionsIT.class, "node").resolve("data"))
-                    .with("ridgeline.partitions", "4")
-                    .start();
+            Node.on(FOLDER.resolve("data")).with("ridgeline.partitions", "4").start();
     private static final RidgelineClient client =
             RidgelineClient.connect("127.0.0.1:" + node.port());
     private static final HikariDataSource pool =
@@ -63,7 +63,7 @@ class ProjectionVersionsIT {
     }
 
     private static Cli cli() {
-        return Cli.inThisJvm(node.data().getParent(), node.port());
+        return Cli.inThisJvm(FOLDER, node.port());
     }
 
     /// {@return a version whose handler waits at the amount 2 until a future is complete}

@@ -121,7 +121,7 @@ public final class RangeScripts extends ScriptedGroup {
     public void catchUpSlowly() {
         application.ranges = database;
         create(application);
-        application.nanos = events -> events.size() * 50 * MILLI;
+        application.nanos = events -> 50 * MILLI * events.size();
         for (int i = 0; i < 200; i++) {
             cluster.produce(first);
         }

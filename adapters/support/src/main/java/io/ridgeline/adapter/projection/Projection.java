@@ -1,7 +1,5 @@
 package io.ridgeline.adapter.projection;
 
-import io.ridgeline.client.projection.ProjectionBuilder;
-import io.ridgeline.client.projection.ReadModel;
 import java.lang.annotation.Documented;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Inherited;
