@@ -154,8 +154,8 @@ public sealed class ReadModel implements AutoCloseable permits Fold {
     /// Waits until the tables have a write, so that the next query sees it. An error concerns only
     /// the wait: the write stays stored.
     ///
-    /// @param write from [AppendResult#position]; [Position#START] for all events that were
-    ///   acknowledged before this call
+    /// @param write from [io.ridgeline.client.AppendResult#position]; [Position#START] for all
+    ///   events that were acknowledged before this call
     /// @return this model
     public ReadModel after(Position write, Duration timeout) {
         Deadline deadline = new Deadline(timeout);

@@ -7,7 +7,8 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/// Makes a bean a [projection][ReadModel] into the application's database.
+/// Makes a bean a [projection][io.ridgeline.client.projection.ReadModel] into the application's
+/// database.
 ///
 /// ```java
 /// @Projection(name = "orders", version = 2, streamPrefixes = "order-", tables = "orders.sql")
@@ -40,8 +41,9 @@ public @interface Projection {
     /// {@return the types of the events to select; empty for all types}
     String[] types() default {};
 
-    /// {@return whether all instances [divide the streams][ProjectionBuilder#byStream]} By default,
-    /// one handles all events in the cluster order.
+    /// {@return whether all instances [divide the
+    /// streams][io.ridgeline.client.projection.ProjectionBuilder#byStream]} By default, one handles
+    /// all events in the cluster order.
     boolean byStream() default false;
 
     /// {@return whether a rebuild may go on although events are trimmed}
@@ -51,9 +53,11 @@ public @interface Projection {
     /// needs a method with [OnErased].
     boolean ignoreErasures() default false;
 
-    /// {@return the time for which queries [wait][ProjectionBuilder#timeout]}
+    /// {@return the time for which queries
+    /// [wait][io.ridgeline.client.projection.ProjectionBuilder#timeout]}
     int timeoutSeconds() default 10;
 
-    /// {@return the [longest pause][ProjectionBuilder#idleTimeout] within a transaction}
+    /// {@return the [longest pause][io.ridgeline.client.projection.ProjectionBuilder#idleTimeout]
+    /// within a transaction}
     int idleTimeoutSeconds() default 10;
 }
