@@ -11,6 +11,7 @@ import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.jta.JtaTransactionManager;
 import org.springframework.transaction.support.DefaultTransactionDefinition;
+import org.springframework.transaction.support.ResourceHolderSupport;
 import org.springframework.transaction.support.ResourceTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
@@ -34,23 +35,23 @@ record SpringTransactions(PlatformTransactionManager manager, DataSource source)
 
     @Override
     public <T extends @Nullable Object> T run(Work<T> work) throws Exception {
-        // With open-in-view, the manager would use the entities that the request has read before.
         Object factory =
                 manager instanceof ResourceTransactionManager resources
-                                && !TransactionSynchronizationManager.isSynchronizationActive()
                         ? resources.getResourceFactory()
-                        : null;
-        Object ofRequest =
-                factory == null
-                        ? null
-                        : TransactionSynchronizationManager.unbindResourceIfPossible(factory);
-        try {
-            return runInNew(work);
-        } finally {
-            if (factory != null && ofRequest != null) {
+                        : source;
+        // With open-in-view, the manager would use the entities that the request has read before.
+        // It suspends a resource that belongs to a transaction itself.
+        if (TransactionSynchronizationManager.getResource(factory)
+                        instanceof ResourceHolderSupport ofRequest
+                && !ofRequest.isSynchronizedWithTransaction()) {
+            TransactionSynchronizationManager.unbindResource(factory);
+            try {
+                return runInNew(work);
+            } finally {
                 TransactionSynchronizationManager.bindResource(factory, ofRequest);
             }
         }
+        return runInNew(work);
     }
 
     private <T extends @Nullable Object> T runInNew(Work<T> work) throws Exception {

@@ -59,6 +59,7 @@ import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /// Projections with JPA and `JdbcClient`, on H2.
 class ProjectionsIT {
@@ -275,6 +276,21 @@ class ProjectionsIT {
                                 factory, new EntityManagerHolder(ofRequest));
                         assertThat(loansIn(context, Books.class, lend("ann"))).isOne();
                         assertThat(loansIn(context, Books.class, lend("bob"))).isEqualTo(2);
+                        TransactionTemplate outer =
+                                new TransactionTemplate(
+                                        context.getBean(JpaTransactionManager.class));
+                        int loans = 2;
+                        for (Propagation kind :
+                                List.of(
+                                        Propagation.SUPPORTS,
+                                        Propagation.SUPPORTS,
+                                        Propagation.REQUIRED)) {
+                            outer.setPropagationBehavior(kind.value());
+                            assertThat(
+                                            outer.<Integer>execute(status ->
+                                                    loansIn(context, Books.class, lend("eve"))))
+                                    .isEqualTo(++loans);
+                        }
                     } finally {
                         TransactionSynchronizationManager.unbindResource(factory);
                     }

@@ -108,7 +108,7 @@ final class BatchPositions {
     }
 
     boolean isLive(RangeHandler.Event event) {
-        return row(event).phase() == PositionTables.Phase.LIVE;
+        return row(event).phase().isLive();
     }
 
     /// Stores the positions.

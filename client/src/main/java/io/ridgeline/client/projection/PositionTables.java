@@ -1,6 +1,7 @@
 package io.ridgeline.client.projection;
 
 import io.ridgeline.client.Position;
+import io.ridgeline.client.RangeHandler;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.Collection;
@@ -12,6 +13,7 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -33,8 +35,36 @@ final class PositionTables {
         BUILDING,
         /// Its version was not running for a while.
         BEHIND,
+        /// The same after [#LIVE_PARKED]. It catches up without its parked streams, since one bad
+        /// event must not keep a restarted application from serving.
+        BEHIND_PARKED,
         /// It has caught up.
-        LIVE
+        LIVE,
+        /// It has caught up, and has parked a stream since.
+        LIVE_PARKED;
+
+        boolean isLive() {
+            return this == LIVE || this == LIVE_PARKED;
+        }
+
+        /// {@return the phase after a downtime}
+        Phase left() {
+            return switch (this) {
+                case LIVE -> BEHIND;
+                case LIVE_PARKED -> BEHIND_PARKED;
+                case BUILDING, BEHIND, BEHIND_PARKED -> this;
+            };
+        }
+
+        /// {@return the phase after the progress of its owner}
+        Phase after(RangeHandler.Range progress) {
+            if (!progress.hasParked()) {
+                return progress.isCaughtUp() ? LIVE : this;
+            }
+            return isLive() || (this == BEHIND_PARKED && progress.isCaughtUp())
+                    ? LIVE_PARKED
+                    : this;
+        }
     }
 
     /// The row of a range.
@@ -197,16 +227,14 @@ final class PositionTables {
                 == 1;
     }
 
-    /// Moves all ranges that are in a later phase back.
-    static void fallBack(Tables sql, int rangeCount, Phase phase) throws SQLException {
+    /// Changes the phases of all ranges.
+    static void changePhases(Tables sql, int rangeCount, UnaryOperator<Phase> change)
+            throws SQLException {
         SortedMap<Integer, Row> rows = lock(sql, IntStream.range(0, rangeCount).boxed().toList());
         write(
                 sql,
                 rows,
-                rows.values().stream()
-                        .filter(row -> row.phase().compareTo(phase) > 0)
-                        .map(row -> row.in(phase))
-                        .toList());
+                rows.values().stream().map(row -> row.in(change.apply(row.phase()))).toList());
     }
 
     /// {@return the ordinals of those of some streams that are ahead of their range, by digest}

@@ -8,7 +8,6 @@ import io.ridgeline.client.RangeHandler;
 import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.RidgelineException;
-import io.ridgeline.client.projection.PositionTables.Phase;
 import io.ridgeline.client.projection.PositionTables.Row;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -56,7 +55,7 @@ final class Session implements RangeHandler {
 
     private final Definition definition;
     private final Database database;
-    private final boolean hadParked;
+
     private final Listener listener;
     private final CompletableFuture<GroupMember> member = new CompletableFuture<>();
     private volatile List<Range> progress = List.of();
@@ -70,9 +69,7 @@ final class Session implements RangeHandler {
     private long progressAtNanos = System.nanoTime();
     private boolean hasBegunHandlers;
 
-    /// @param hadParked whether the group had parked streams when this instance started
-    Session(Definition definition, Database database, boolean hadParked, Listener listener) {
-        this.hadParked = hadParked;
+    Session(Definition definition, Database database, Listener listener) {
         this.definition = definition;
         this.database = database;
         this.listener = listener;
@@ -275,15 +272,17 @@ final class Session implements RangeHandler {
 
     @Override
     public void onProgress(List<Range> ranges) {
-        boolean hasCaughtUp = caughtUp(ranges) > caughtUp(progress);
+        boolean changesPhases = !flagsOf(ranges).equals(flagsOf(progress));
         progress = ranges;
-        if (hasCaughtUp) {
+        if (changesPhases) {
             listener.onNews();
         }
     }
 
-    private static long caughtUp(List<Range> ranges) {
-        return ranges.stream().filter(Range::isCaughtUp).count();
+    private static List<List<Boolean>> flagsOf(List<Range> ranges) {
+        return ranges.stream()
+                .map(range -> List.of(range.isCaughtUp(), range.hasParked()))
+                .toList();
     }
 
     /// Stores the progress of an idle member. A busy one does so after its batches.
@@ -310,7 +309,7 @@ final class Session implements RangeHandler {
             Row row = own.get(range.index());
             if (row != null
                     && row.generation() == range.generation()
-                    && (phaseAfter(row, range) != row.phase()
+                    && (row.phase().after(range) != row.phase()
                             || (isDue && range.ordinal() > row.ordinal()))) {
                 news.put(range.index(), range);
             }
@@ -332,19 +331,13 @@ final class Session implements RangeHandler {
         }
     }
 
-    /// A rebuild is not finished while it has parked an event.
-    private Phase phaseAfter(Row row, Range range) {
-        boolean isComplete = !range.hasParked() || (hadParked && row.phase() == Phase.BEHIND);
-        return range.isCaughtUp() && isComplete ? Phase.LIVE : row.phase();
-    }
-
     private List<Row> write(Tables sql, Map<Integer, Range> news) throws SQLException {
         SortedMap<Integer, Row> rows = PositionTables.lock(sql, news.keySet());
         List<Row> written = new ArrayList<>();
         for (Row row : rows.values()) {
             Range range = Objects.requireNonNull(news.get(row.index()));
             if (row.isAsLeft(own.get(row.index()))) {
-                written.add(row.next().passing(range.ordinal()).in(phaseAfter(row, range)));
+                written.add(row.next().passing(range.ordinal()).in(row.phase().after(range)));
             }
         }
         PositionTables.write(sql, rows, written);

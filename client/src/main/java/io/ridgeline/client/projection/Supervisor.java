@@ -18,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps an instance in the group of its version while the database works. Its thread reads the
@@ -60,7 +61,7 @@ final class Supervisor implements Session.Listener, FreshStartListener {
     private @Nullable Session session;
     private boolean isPrepared;
     private boolean isAdmitted;
-    private boolean hadParked;
+
     private boolean isSuspended;
     private boolean replacesTables;
     private long failedAtNanos = System.nanoTime() - OUTAGE_NANOS;
@@ -153,13 +154,13 @@ final class Supervisor implements Session.Listener, FreshStartListener {
         if (!isAdmitted) {
             rows = admit(rows);
         }
-        if (rows.stream().allMatch(row -> row.phase() == Phase.LIVE)) {
+        if (rows.stream().allMatch(row -> row.phase().isLive())) {
             isReady = true;
         } else if (rows.stream().anyMatch(row -> row.phase() == Phase.BUILDING)) {
             isReady = false;
         }
         if (session == null) {
-            Session next = new Session(definition, database, hadParked, this);
+            Session next = new Session(definition, database, this);
             next.start(client);
             session = next;
         } else {
@@ -192,7 +193,7 @@ final class Supervisor implements Session.Listener, FreshStartListener {
                             + " goes back to the positions in its database, which was emptied or restored");
             isReady = false;
             endSession();
-            rows = fallBack(Phase.BUILDING);
+            rows = changePhases(phase -> Phase.BUILDING);
             known.clear();
             stop = null;
         }
@@ -215,11 +216,11 @@ final class Supervisor implements Session.Listener, FreshStartListener {
         }
     }
 
-    private List<Row> fallBack(Phase phase) throws Exception {
+    private List<Row> changePhases(UnaryOperator<Phase> change) throws Exception {
         return database.inside(
                 true,
                 sql -> {
-                    PositionTables.fallBack(sql, definition.rangeCount(), phase);
+                    PositionTables.changePhases(sql, definition.rangeCount(), change);
                     return PositionTables.readAll(sql);
                 });
     }
@@ -232,21 +233,20 @@ final class Supervisor implements Session.Listener, FreshStartListener {
         // Another instance may have marked the rows, and joined, since they were read.
         List<Row> admitted =
                 wasIdle()
-                        ? fallBack(Phase.BEHIND)
+                        ? changePhases(Phase::left)
                         : database.inside(false, PositionTables::readAll);
         isAdmitted = true;
         return admitted;
     }
 
-    /// One bad event must not keep a restarted application from serving. So a group that has
-    /// stopped does not count, and one with parked streams catches up without them.
+    /// A group that has stopped cannot catch up, so it does not count.
     private boolean wasIdle() {
         try {
             GroupStatus group = client.groups().status(definition.group());
-            hadParked = group.parkedStreams() > 0;
+
             return group.memberCount() == 0 && group.parkedStreams() < group.parkedMax();
         } catch (NotFoundException e) {
-            hadParked = false;
+
             return true;
         }
     }

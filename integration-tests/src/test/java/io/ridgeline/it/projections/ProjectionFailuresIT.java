@@ -19,6 +19,7 @@ import io.ridgeline.client.micrometer.ClientMetrics;
 import io.ridgeline.client.projection.ProjectionBuilder;
 import io.ridgeline.client.projection.ProjectionException;
 import io.ridgeline.client.projection.ProjectionStatus;
+import io.ridgeline.client.projection.Projections;
 import io.ridgeline.client.projection.ReadModel;
 import io.ridgeline.client.projection.Tables;
 import io.ridgeline.client.projection.Transactions;
@@ -314,6 +315,9 @@ class ProjectionFailuresIT {
             model.after(accounts.deposit("b", 3));
             if (!isRunning) {
                 model.close();
+                until(() ->
+                        assertThat(Projections.of(client).get(accounts.name, 1).isRunning())
+                                .isFalse());
             }
 
             Accounts.execute(pool, "DROP DATABASE %s WITH (FORCE)".formatted(database));

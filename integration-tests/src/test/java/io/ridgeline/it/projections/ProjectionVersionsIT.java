@@ -158,6 +158,12 @@ class ProjectionVersionsIT {
                                         .event("Renamed", "{}")
                                         .send()
                                         .position()));
+        until(() ->
+                assertThat(
+                                first.query(
+                                        "SELECT phase FROM ridgeline_ranges",
+                                        row -> row.getString(1)))
+                        .contains("LIVE_PARKED"));
         first.close();
         until(() -> assertThat(Projections.of(client).get(accounts.name, 1).isRunning()).isFalse());
         accounts.deposit("a", 2, 3);
@@ -169,6 +175,25 @@ class ProjectionVersionsIT {
                 ErrorCode.TIMEOUT, "catching up", () -> back.awaitReady(Duration.ofMillis(500)));
         gate.complete(true);
         assertThat(accounts.rows(back)).isEqualTo(Map.of("a", "1,2,3,"));
+    }
+
+    @Test
+    void aStreamThatIsParkedWhileGoingBackKeepsEveryInstanceFromBeingReady() {
+        ReadModel first = accounts.start(pool, 1, true).after(accounts.deposit("a", 1));
+        accounts.retryBriefly(first);
+        first.close();
+        until(() -> assertThat(Projections.of(client).get(accounts.name, 1).isRunning()).isFalse());
+        client.append(accounts.stream("a")).event("Renamed", "{}").send();
+        first.start();
+        until(() -> assertThat(client.groups().status(first.group()).parkedStreams()).isOne());
+        first.close();
+
+        ReadModel later = accounts.start(pool, 1, true);
+
+        assertFails(
+                ErrorCode.TIMEOUT, "catching up", () -> later.awaitReady(Duration.ofSeconds(2)));
+        client.groups().skip(later.group(), ParkedSelection.ALL, false);
+        later.awaitReady(PATIENCE);
     }
 
     @Test
