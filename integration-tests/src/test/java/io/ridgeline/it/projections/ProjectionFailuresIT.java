@@ -337,16 +337,17 @@ class ProjectionFailuresIT {
     @ValueSource(booleans = {false, true})
     void aModelThatHasSeenLostEventsStops(boolean byStream) throws SQLException {
         Path folder = TestEnvironment.folder(getClass(), "restore-" + byStream);
+        String backups = folder.resolve("backups").toString();
         ReadModel intact = accounts.start(pool, 1, byStream).after(accounts.deposit("a", 1));
         ReadModel ahead = accounts.start(pool, 2, byStream);
         intact.close();
-        Cli.inThisJvm(folder, node.port()).lines("backup", "create", "backups");
+        Cli.inThisJvm(folder, node.port()).lines("backup", "create", backups);
         ahead.after(accounts.deposit("b", 2)).close();
 
         try (Node restored =
                         Node.on(folder.resolve("data")).with("ridgeline.partitions", "4").start();
                 RidgelineClient other = RidgelineClient.connect("127.0.0.1:" + restored.port())) {
-            Cli.inThisJvm(folder, restored.port()).lines("restore", "backups");
+            Cli.inThisJvm(folder, restored.port()).lines("restore", backups);
             try (Accounts again = new Accounts(other, accounts.name)) {
                 again.deposit("b", 3, 4);
                 again.assertComplete(again.start(pool, 1, byStream));
