@@ -1,5 +1,6 @@
 package io.ridgeline.compatibility;
 
+import io.ridgeline.client.RidgelineClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -62,6 +63,9 @@ final class Scenario {
             runBenchmarks();
             if (transcript.has("group create")) {
                 runGroups();
+            }
+            if (transcript.has("projection list")) {
+                runProjections(cluster);
             }
             runMonitoring(cluster, management);
             runReplicas();
@@ -241,6 +245,25 @@ final class Scenario {
                 .run();
         step("group reset billing --to end --yes").ignoring(".lagEvents").run();
         run("group await billing --within 1m");
+    }
+
+    private void runProjections(DevCluster cluster) throws IOException, InterruptedException {
+        String[] timed = {".checkpointTime", ".lagEvents", ".catchUpSeconds", ".problem"};
+        step("group create orders.v1 --prefix order- --erasure-notices").ignoring(timed).run();
+        // By reflection, since this class is also compiled with the clients of earlier releases.
+        try (RidgelineClient client = RidgelineClient.connect(cluster.server(1))) {
+            Object groups = RidgelineClient.class.getMethod("groups").invoke(client);
+            groups.getClass()
+                    .getMethod("setLabels", String.class, Map.class)
+                    .invoke(groups, "orders.v1", Map.of("projection", "orders"));
+        } catch (ReflectiveOperationException e) {
+            throw new IOException("cannot make a group that of a projection", e);
+        }
+        step("projection list").ignoring(timed).run();
+        step("projection await-erasures").exitsWith(1).run();
+        step("projection retire orders 1 --yes --within 1m").exitsWith(1).run();
+        step("projection retire orders 1 --keep-tables --yes").ignoring(timed).run();
+        run("projection await-erasures --within 1m");
     }
 
     private static void awaitEnd(FutureTask<Json> command, String name)

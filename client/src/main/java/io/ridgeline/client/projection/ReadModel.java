@@ -30,6 +30,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Each version has a consumer group and a schema of its own, so a new one is built while the old
 /// one serves. Methods that wait or query throw [ProjectionException].
+///
+/// This type may grow in later releases, so a `switch` over it needs a `default` branch.
 public sealed class ReadModel implements AutoCloseable permits Fold {
     private static final Set<ReadModel> STARTED = ConcurrentHashMap.newKeySet();
 
