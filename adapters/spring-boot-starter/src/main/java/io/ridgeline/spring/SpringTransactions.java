@@ -13,6 +13,7 @@ import org.springframework.transaction.jta.JtaTransactionManager;
 import org.springframework.transaction.support.DefaultTransactionDefinition;
 import org.springframework.transaction.support.ResourceHolderSupport;
 import org.springframework.transaction.support.ResourceTransactionManager;
+import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /// Runs projections in the transactions of the application's manager.
@@ -75,6 +76,20 @@ record SpringTransactions(PlatformTransactionManager manager, DataSource source)
             throws Exception {
         boolean isBound = TransactionSynchronizationManager.hasResource(source);
         Connection connection = DataSourceUtils.getConnection(source);
+        // A JTA manager releases the connection before the commit.
+        boolean outlastsCommit =
+                !(manager instanceof JtaTransactionManager)
+                        && isBound
+                        && TransactionSynchronizationManager.isSynchronizationActive();
+        if (outlastsCommit) {
+            TransactionSynchronizationManager.registerSynchronization(
+                    new TransactionSynchronization() {
+                        @Override
+                        public void afterCompletion(int status) {
+                            work.cleanUp(connection);
+                        }
+                    });
+        }
         try {
             // Otherwise the manager would commit nothing of it, or each statement by itself.
             if (!isBound && !(manager instanceof JtaTransactionManager)) {
@@ -89,6 +104,9 @@ record SpringTransactions(PlatformTransactionManager manager, DataSource source)
             }
             return result;
         } finally {
+            if (!outlastsCommit) {
+                work.cleanUp(connection);
+            }
             DataSourceUtils.releaseConnection(connection, source);
         }
     }

@@ -15,16 +15,22 @@ import io.ridgeline.client.projection.Erased;
 import io.ridgeline.client.projection.Fold;
 import io.ridgeline.client.projection.ReadModel;
 import io.ridgeline.client.projection.Tables;
+import io.ridgeline.client.projection.Transactions;
 import io.ridgeline.testkit.TestStore;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.Id;
 import jakarta.persistence.Table;
+import java.io.Flushable;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -401,5 +407,44 @@ class ProjectionsIT {
                                 .rootCause()
                                 .hasMessageContaining(
                                         "Detached.on must run in the transaction of its position"));
+    }
+
+    /// MariaDB's limit for idle transactions is removed there, and must cover the commit.
+    @Test
+    void aTransactionCleansUpItsConnectionAfterTheCommit() {
+        runner.run(context ->
+                assertThat(uncommittedAround(SpringTransactions.of(context)))
+                        .containsExactly(true, false));
+    }
+
+    /// {@return the uncommitted changes of a connection to H2 before and after a commit}
+    private static List<Boolean> uncommittedAround(Transactions transactions) throws Exception {
+        List<Boolean> uncommitted = new ArrayList<>();
+        transactions.run(
+                new Transactions.Work<Boolean>() {
+                    @Override
+                    public Boolean run(Connection connection, Flushable pending)
+                            throws SQLException {
+                        try (Statement statement = connection.createStatement()) {
+                            statement.execute("CREATE TABLE probe (id INT)");
+                            statement.execute("INSERT INTO probe VALUES (1)");
+                        }
+                        cleanUp(connection);
+                        return true;
+                    }
+
+                    @Override
+                    public void cleanUp(Connection connection) {
+                        try (Statement statement = connection.createStatement();
+                                ResultSet row =
+                                        statement.executeQuery(
+                                                "SELECT TRANSACTION_ID() IS NOT NULL")) {
+                            uncommitted.add(row.next() && row.getBoolean(1));
+                        } catch (SQLException e) {
+                            throw new IllegalStateException(e);
+                        }
+                    }
+                });
+        return uncommitted;
     }
 }

@@ -36,6 +36,9 @@ public final class ReservedNames {
     /// The type of the placeholders for trimmed events, which members of groups can ask for.
     public static final String TRIMMED_TYPE = "$trimmed";
 
+    /// The type of the trimmed events with which an import keeps the versions of a stream.
+    public static final String TRIMMED_BEFORE_IMPORT_TYPE = "TrimmedBeforeImport";
+
     /// The label in which the group of a projection has the name of that.
     public static final String PROJECTION_LABEL = "projection";
 

@@ -37,7 +37,6 @@ import java.util.function.Consumer;
 /// one, and these are trimmed. Their ids follow from their versions, so an interrupted import
 /// resumes.
 final class VersionKeeper implements AutoCloseable {
-    private static final String PLACEHOLDER_TYPE = "TrimmedBeforeImport";
     private static final long PLACEHOLDERS_MAX = 10_000_000;
     private static final int STREAMS_AT_ONCE = 32;
     private static final String WAY_OUT =
@@ -250,7 +249,11 @@ final class VersionKeeper implements AutoCloseable {
                     version < batchEnd;
                     version++) {
                 append.event(
-                        EventData.json(typeIn(name.stream(), PLACEHOLDER_TYPE), "{}")
+                        EventData.json(
+                                        typeIn(
+                                                name.stream(),
+                                                ReservedNames.TRIMMED_BEFORE_IMPORT_TYPE),
+                                        "{}")
                                 .withId(placeholderId(name, version)));
             }
             append.send();
@@ -271,7 +274,7 @@ final class VersionKeeper implements AutoCloseable {
 
     private static UUID placeholderId(Name name, long version) {
         return UUID.nameUUIDFromBytes(
-                (PLACEHOLDER_TYPE + " " + version + " " + name.stream())
+                (ReservedNames.TRIMMED_BEFORE_IMPORT_TYPE + " " + version + " " + name.stream())
                         .getBytes(StandardCharsets.UTF_8));
     }
 

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Runs transactions in the schema of one version. Thread-safe.
 final class Database {
+    private static final System.Logger LOG = System.getLogger(ReadModel.class.getName());
     private static final int IDENTIFIER_LENGTH_MAX = 63;
 
     /// The work of one transaction.
@@ -42,11 +43,33 @@ final class Database {
     ///
     /// @param holdsLocks whether the database must end it if this instance freezes
     <T extends @Nullable Object> T inside(boolean holdsLocks, Work<T> work) throws Exception {
-        return transactions.run((connection, pending) -> {
-            identify(connection);
-            Tables sql = new Tables(connection);
-            return inside(sql, holdsLocks, same -> run(same, pending, work));
-        });
+        return transactions.run(
+                new Transactions.Work<T>() {
+                    @Override
+                    public T run(Connection connection, Flushable pending) throws Exception {
+                        identify(connection);
+                        return inside(
+                                new Tables(connection),
+                                holdsLocks,
+                                sql -> Database.run(sql, pending, work));
+                    }
+
+                    @Override
+                    public void cleanUp(Connection connection) {
+                        if (holdsLocks && server != null) {
+                            removeIdleLimit(connection);
+                        }
+                    }
+                });
+    }
+
+    /// The outcome of the transaction stands, so a failure only costs the connection.
+    private void removeIdleLimit(Connection connection) {
+        try {
+            leave(connection, () -> dialect().removeIdleLimit(connection));
+        } catch (SQLException e) {
+            LOG.log(System.Logger.Level.DEBUG, definition + " has closed a broken connection", e);
+        }
     }
 
     /// Does a part of a transaction in the schema of the version.
@@ -72,7 +95,7 @@ final class Database {
         return result;
     }
 
-    /// The next user of a pooled connection must not find itself in this schema.
+    /// The next user of a pooled connection must not get the settings of a projection.
     private static void leave(Connection connection, Dialect.Restore restore) throws SQLException {
         try {
             restore.run();

@@ -26,6 +26,20 @@ enum Dialect {
                     schema);
             return () -> {};
         }
+
+        @Override
+        void limitSchemaWork(Tables sql, Duration idleMax) throws SQLException {
+            sql.execute(
+                    "SET LOCAL lock_timeout = '"
+                            + SCHEMA_LOCK_SECONDS
+                            + "s'; SET LOCAL idle_in_transaction_session_timeout = "
+                            + idleMax.toMillis());
+        }
+
+        @Override
+        void runScript(Tables sql, String script) throws SQLException {
+            PostgresScript.run(sql, script);
+        }
     },
 
     /// Its schemas are databases.
@@ -43,19 +57,23 @@ enum Dialect {
             Connection connection = sql.connection();
             String before = connection.getCatalog();
             connection.setCatalog(schema);
-            if (idleMax.isZero()) {
-                return () -> connection.setCatalog(before);
+            if (!idleMax.isZero()) {
+                sql.execute("SET SESSION idle_transaction_timeout = " + idleMax.toSeconds());
             }
-            sql.execute("SET SESSION idle_transaction_timeout = " + idleMax.toSeconds());
-            return () -> {
-                connection.setCatalog(before);
-                sql.execute("SET SESSION idle_transaction_timeout = DEFAULT");
-            };
+            return () -> connection.setCatalog(before);
+        }
+
+        @Override
+        void removeIdleLimit(Connection connection) throws SQLException {
+            new Tables(connection).execute("SET SESSION idle_transaction_timeout = DEFAULT");
         }
 
         @Override
         String dropSchema(String schema) {
-            return "DROP SCHEMA IF EXISTS " + schema;
+            return "SET STATEMENT lock_wait_timeout = "
+                    + SCHEMA_LOCK_SECONDS
+                    + " FOR DROP SCHEMA IF EXISTS "
+                    + schema;
         }
     },
 
@@ -74,6 +92,10 @@ enum Dialect {
     interface Restore {
         void run() throws SQLException;
     }
+
+    /// A dump can lock the tables of a schema for hours, and the thread that drops them has other
+    /// work.
+    private static final int SCHEMA_LOCK_SECONDS = 1;
 
     private final String product;
     private final String textType;
@@ -103,6 +125,18 @@ enum Dialect {
     /// @param idleMax the pause after which the database ends the transaction, and so frees the
     ///   locks of a frozen instance; zero for no limit
     abstract Restore enter(Tables sql, String schema, Duration idleMax) throws SQLException;
+
+    /// Removes the limit of [#enter] once its transaction has ended. An instance can freeze just
+    /// before the commit, too.
+    void removeIdleLimit(Connection connection) throws SQLException {}
+
+    /// Limits the waits and pauses of a transaction that creates or drops a schema.
+    void limitSchemaWork(Tables sql, Duration idleMax) throws SQLException {}
+
+    /// Runs one of the [parts][#statementsOf] of a script.
+    void runScript(Tables sql, String script) throws SQLException {
+        sql.execute(script);
+    }
 
     @Nullable String currentSchema(Connection connection) throws SQLException {
         return connection.getSchema();

@@ -76,18 +76,17 @@ final class ErasureWait {
                 return false;
             }
         }
-        if (group.checkpoint() >= lastNotice) {
-            return group.retryingStreams() == 0;
-        } else if (group.state() == GroupStatus.State.STOPPED
+        // Such a group would not notice that a restore has brought erased rows back.
+        if (group.state() == GroupStatus.State.STOPPED
                 || group.state() == GroupStatus.State.PAUSED) {
             throw blocked(
-                    "%s is %s before the notice of an erasure; see 'ridgeline group show %s'"
+                    "%s is %s, so its tables may keep erased data; see 'ridgeline group show %s'"
                             .formatted(
                                     version,
                                     group.state().name().toLowerCase(Locale.ROOT),
                                     group.name()));
         }
-        return false;
+        return group.checkpoint() >= lastNotice && group.retryingStreams() == 0;
     }
 
     private void requireNoParkedNotice(ProjectionVersion version, long lastNotice) {

@@ -24,6 +24,8 @@ record JdbcTransactions(DataSource source) implements Transactions {
                     e.addSuppressed(second);
                 }
                 throw e;
+            } finally {
+                work.cleanUp(connection);
             }
             connection.setAutoCommit(autoCommit);
             return result;

@@ -70,15 +70,19 @@ public final class ProjectionVersion {
         return group.memberCount() > 0;
     }
 
-    /// Any reader can set a label, but only an operator can pause a group.
     boolean awaitsDrop() {
-        return REQUESTED.equals(group.labels().get(RETIREMENT))
-                && group.state() == GroupStatus.State.PAUSED
-                && !isRunning();
+        return hasReached(REQUESTED);
     }
 
     boolean isDropped() {
-        return DROPPED.equals(group.labels().get(RETIREMENT));
+        return hasReached(DROPPED);
+    }
+
+    /// Any reader can set a label, but only an operator can pause a group.
+    private boolean hasReached(String step) {
+        return step.equals(group.labels().get(RETIREMENT))
+                && group.state() == GroupStatus.State.PAUSED
+                && !isRunning();
     }
 
     /// @param step of the retirement; empty for none

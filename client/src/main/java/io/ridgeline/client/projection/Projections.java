@@ -62,8 +62,17 @@ public final class Projections {
             client.groups().pause(old.group().name());
             old.mark(client, ProjectionVersion.REQUESTED);
         }
-        while (!notRunning(name, version).isDropped()) {
-            if (!deadline.pause()) {
+        for (ProjectionVersion now = get(name, version);
+                !now.isDropped();
+                now = get(name, version)) {
+            if (now.isRunning()) {
+                now.mark(client, "");
+                client.groups().resume(now.group().name());
+                throw new ProjectionException(
+                        ErrorCode.COMMAND_REFUSED,
+                        "cannot retire %s: an instance of it has started meanwhile, and goes on; stop it first"
+                                .formatted(now));
+            } else if (!deadline.pause()) {
                 throw new ProjectionException(
                         ErrorCode.TIMEOUT,
                         "no instance has dropped the tables of %s within %d ms, and its group stays paused; see the application's log, and repeat this"
@@ -111,8 +120,8 @@ public final class Projections {
     ///
     /// @return the versions that it has waited for
     /// @throws ProjectionException naming the version: with [ErrorCode#GROUP_BLOCKED] at once if it
-    ///   is neither running nor retired, if a notice is in a parked stream, or if it has stopped
-    ///   before one; with [ErrorCode#TIMEOUT] after the timeout
+    ///   is neither running nor retired, if a notice is in a parked stream, or if it is stopped or
+    ///   paused; with [ErrorCode#TIMEOUT] after the timeout
     public List<ProjectionVersion> awaitErasures(Duration timeout) {
         Deadline deadline = new Deadline(timeout);
         List<ProjectionVersion> versions =

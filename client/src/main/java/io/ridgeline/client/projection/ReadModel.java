@@ -5,9 +5,11 @@ import io.ridgeline.client.Position;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.RidgelineException;
 import java.sql.SQLException;
+import java.sql.SQLRecoverableException;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import javax.sql.DataSource;
@@ -192,10 +194,23 @@ public sealed class ReadModel implements AutoCloseable permits Fold {
     /// @return the result of the reader, whose unchecked exceptions pass
     public <T extends @Nullable Object> T read(Reader<T> reader) {
         Deadline deadline = new Deadline(definition.timeout());
-        while (true) {
+        for (boolean isRepeated = false; ; isRepeated = true) {
             awaitReady(deadline);
+            boolean followsOutage =
+                    isRepeated || status().state() == ProjectionStatus.State.WAITING_FOR_DATABASE;
             try {
-                return database.inside(false, reader::read);
+                return database.inside(
+                        false,
+                        sql -> {
+                            // After a failover, this query can be the first to reach the new
+                            // server.
+                            if (followsOutage
+                                    && Objects.requireNonNull(supervisor).isRestored(sql)) {
+                                throw new SQLRecoverableException(
+                                        "its database was emptied or restored");
+                            }
+                            return reader.read(sql);
+                        });
             } catch (Exception e) {
                 boolean mayPass = SqlFailures.mayPass(e);
                 if (!mayPass && e instanceof RuntimeException own) {

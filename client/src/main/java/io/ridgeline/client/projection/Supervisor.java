@@ -4,7 +4,10 @@ import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.FreshStartListener;
 import io.ridgeline.client.GroupStatus;
 import io.ridgeline.client.NotFoundException;
+import io.ridgeline.client.ParkedStream;
 import io.ridgeline.client.Position;
+import io.ridgeline.client.Read;
+import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.RidgelineException;
 import io.ridgeline.client.Source;
@@ -13,6 +16,7 @@ import io.ridgeline.client.projection.PositionTables.Row;
 import io.ridgeline.client.projection.ProjectionStatus.State;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
@@ -76,7 +80,7 @@ final class Supervisor implements Session.Listener, FreshStartListener {
 
     /// Takes the first step, and leaves the others to a thread.
     ///
-    /// @param onEnd runs when that thread ends
+    /// @param onEnd runs when that thread ends, unless it has failed
     /// @throws ProjectionException if the tables or the group do not suit the definition
     void start(Runnable onEnd) {
         step();
@@ -92,10 +96,13 @@ final class Supervisor implements Session.Listener, FreshStartListener {
                         () -> {
                             try {
                                 run();
-                            } finally {
                                 close();
-                                unsubscribe.run();
                                 onEnd.run();
+                            } catch (RuntimeException | Error e) {
+                                abandon(e);
+                                throw e;
+                            } finally {
+                                unsubscribe.run();
                             }
                         },
                         "ridgeline-projection-" + definition.group());
@@ -119,6 +126,21 @@ final class Supervisor implements Session.Listener, FreshStartListener {
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    /// Stops for good, but stays in the health checks.
+    private void abandon(Throwable failure) {
+        stepping.lock();
+        try {
+            stop(
+                    new ProjectionException(
+                            ErrorCode.INTERNAL,
+                            "its thread has failed with " + failure + "; restart the application",
+                            failure));
+            endSession();
+        } finally {
+            stepping.unlock();
         }
     }
 
@@ -232,23 +254,50 @@ final class Supervisor implements Session.Listener, FreshStartListener {
         }
         // Another instance may have marked the rows, and joined, since they were read.
         List<Row> admitted =
-                wasIdle()
+                mayBeBehind(rows)
                         ? changePhases(Phase::left)
                         : database.inside(false, PositionTables::readAll);
         isAdmitted = true;
         return admitted;
     }
 
-    /// A group that has stopped cannot catch up, so it does not count.
-    private boolean wasIdle() {
+    /// {@return whether the tables must catch up before they serve} An ordered version that has
+    /// stopped cannot, so it serves if it has all events before the parked one.
+    private boolean mayBeBehind(List<Row> rows) {
+        GroupStatus group;
         try {
-            GroupStatus group = client.groups().status(definition.group());
-
-            return group.memberCount() == 0 && group.parkedStreams() < group.parkedMax();
+            group = client.groups().status(definition.group());
         } catch (NotFoundException e) {
-
             return true;
         }
+        if (definition.isByStream() || group.parkedStreams() < group.parkedMax()) {
+            return group.memberCount() == 0;
+        }
+        long parked =
+                client.groups().parked(group.name(), "", 1).streams().stream()
+                        .mapToLong(ParkedStream::ordinal)
+                        .findFirst()
+                        .orElse(Long.MAX_VALUE);
+        return firstEventAfter(rows.get(0).ordinal())
+                .filter(event -> event.ordinal() < parked)
+                .isPresent();
+    }
+
+    private Optional<RecordedEvent> firstEventAfter(long ordinal) {
+        Read read = client.read(Source.all()).ordered().linearizable();
+        definition.streamPrefixes().forEach(read::streamPrefix);
+        definition.types().forEach(read::type);
+        if (definition.handlesErasures()) {
+            read.erasureNotices();
+        }
+        return (ordinal < 0 ? read : read.afterOrdinal(ordinal)).first();
+    }
+
+    /// {@return whether the rows in a query's transaction are older than some that were seen}
+    boolean isRestored(Tables sql) throws SQLException {
+        Predicate<Row> isRestored = known.isRestored();
+        List<Row> rows = PositionTables.readAll(sql);
+        return rows.size() < definition.rangeCount() || rows.stream().anyMatch(isRestored);
     }
 
     private void endSessionIfOver() {
@@ -257,7 +306,8 @@ final class Supervisor implements Session.Listener, FreshStartListener {
             return;
         }
         endSession();
-        if (reason instanceof ProjectionException refusal) {
+        // A handler may have queried another model.
+        if (reason instanceof ProjectionException refusal && !SqlFailures.mayPass(reason)) {
             stop(refusal);
         } else if (reason instanceof RidgelineException refusal) {
             onRefusal(refusal);

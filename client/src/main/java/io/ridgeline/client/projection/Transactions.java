@@ -17,6 +17,11 @@ public interface Transactions {
         ///
         /// @param pending sends the changes that a framework holds in memory, such as those of JPA
         T run(Connection connection, Flushable pending) throws Exception;
+
+        /// Removes settings that had to last until the end of the transaction. Call it once for
+        /// each run, after the commit or rollback, and before the connection returns to its pool.
+        /// If that is impossible, call it just before them. Does not throw.
+        default void cleanUp(Connection connection) {}
     }
 
     /// Does some work in a new transaction, which it commits, or rolls back after any exception.

@@ -66,7 +66,7 @@ final class VersionSchemas {
     private boolean createTables(Tables sql) throws SQLException {
         PositionTables.create(sql, database.dialect());
         for (String statement : definition.tables().apply(database.dialect())) {
-            sql.execute(statement);
+            database.dialect().runScript(sql, statement);
         }
         // These rows come last, since they say that the schema is complete.
         PositionTables.fill(sql, definition.rangeCount());
@@ -76,6 +76,7 @@ final class VersionSchemas {
     private void underLock(int version, Database.Work<Boolean> isNeeded, Database.Work<?> change)
             throws Exception {
         database.outside(sql -> {
+            database.dialect().limitSchemaWork(sql, definition.idleMax());
             boolean isListed =
                     !sql.query(
                                     "SELECT version FROM " + REGISTRY + OF_VERSION + " FOR UPDATE",

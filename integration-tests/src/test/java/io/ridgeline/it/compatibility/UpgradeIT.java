@@ -94,13 +94,17 @@ class UpgradeIT {
                 ClusterLoad load =
                         ClusterLoad.start(cluster.addresses(), WRITERS, Duration.ofSeconds(30));
                 Subscription subscriber =
-                        client.subscribe(Source.all()).start(event -> delivered.add(event.id()))) {
+                        client.subscribe(Source.all()).start(event -> delivered.add(event.id()));
+                StoredIds projections = new StoredIds(client)) {
             cluster.logOnFailure(() -> {
                 int before = newestVersion(cluster, 1);
                 addSettings(client, 1);
                 load.awaitMore(WRITES);
 
-                cluster.numbers().forEach(number -> replace(cluster, number, null, load));
+                for (int number : cluster.numbers()) {
+                    replace(cluster, number, null, load);
+                    projections.catchUp();
+                }
                 int after = newestVersion(cluster, 1);
                 addSettings(client, 2);
                 assertThat(logVersions(cluster)).containsOnly(before);
@@ -142,6 +146,7 @@ class UpgradeIT {
                         .until(() -> subscriber.done().isDone() || delivered.size() >= all.size());
                 assertThat(delivered.stream().sorted().toList())
                         .isEqualTo(all.stream().map(RecordedEvent::id).sorted().toList());
+                projections.assertHave(all);
                 check(cluster, load);
             });
         }
@@ -204,7 +209,10 @@ class UpgradeIT {
         client.retention().set(RetentionRule.ofPrefix(name).withMaxCount(1));
         client.group(name).streamPrefix(name).create();
         assertThat(client.retention().list()).map(RetentionRule::prefix).isEqualTo(names);
-        assertThat(client.groups().list()).map(GroupStatus::name).isEqualTo(names);
+        assertThat(client.groups().list())
+                .map(GroupStatus::name)
+                .filteredOn(group -> !group.startsWith(StoredIds.NAME))
+                .isEqualTo(names);
     }
 
     private static LocalCluster withAllStorages(Path folder, Path release, TestDatabase database)

@@ -24,12 +24,16 @@ import io.ridgeline.storage.postgres.TestDatabase;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -73,6 +77,48 @@ class ProjectionContractIT {
     void onMariaDb() throws Exception {
         try (MariaDb server = new MariaDb(TestEnvironment.folder(getClass(), "mariadb"))) {
             check(server.url(), "shop_");
+            outlivesAFreezeBeforeTheCommit(server.url());
+        }
+    }
+
+    /// The limit for idle transactions belongs to the session, and must last until the commit.
+    private static void outlivesAFreezeBeforeTheCommit(String url) throws Exception {
+        CompletableFuture<Boolean> frozen = new CompletableFuture<>();
+        CompletableFuture<Boolean> thawed = new CompletableFuture<>();
+        try (HikariDataSource pool = Accounts.pool(url);
+                Accounts accounts = new Accounts(client)) {
+            RidgelineClient cutOff = RidgelineClient.connect("127.0.0.1:" + node.port());
+            Accounts first = new Accounts(cutOff, accounts.name);
+            AtomicReference<@Nullable Thread> handling = new AtomicReference<>();
+            first.inHandler = (_, _) -> handling.set(Thread.currentThread());
+            Transactions freezing =
+                    new Transactions() {
+                        @Override
+                        public <T extends @Nullable Object> T run(Work<T> work) throws Exception {
+                            return Transactions.of(pool)
+                                    .run((connection, pending) -> {
+                                        T result = work.run(connection, pending);
+                                        if (Thread.currentThread().equals(handling.get())) {
+                                            frozen.complete(true);
+                                            thawed.join();
+                                        }
+                                        return result;
+                                    });
+                        }
+                    };
+            accounts.deposit("a", 1, 2);
+            accounts.start(
+                    first.withTables(freezing, 1, false)
+                            .idleTimeout(Duration.ofSeconds(1))
+                            .build());
+            try {
+                frozen.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+                cutOff.close();
+
+                accounts.assertComplete(accounts.start(pool, 1, false));
+            } finally {
+                thawed.complete(true);
+            }
         }
     }
 
@@ -210,6 +256,14 @@ class ProjectionContractIT {
                     statement.execute("SELECT * FROM ridgeline_projections");
                     assertThatThrownBy(() -> statement.execute("SELECT * FROM ridgeline_ranges"))
                             .isInstanceOf(SQLException.class);
+                    if (pool.getJdbcUrl().startsWith("jdbc:mariadb")) {
+                        assertThat(
+                                        statement
+                                                .executeQuery(
+                                                        "SELECT 1 WHERE @@idle_transaction_timeout = 0")
+                                                .next())
+                                .isTrue();
+                    }
                 }
             }
         } finally {

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.zaxxer.hikari.HikariDataSource;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.ridgeline.client.Append;
+import io.ridgeline.client.Erase;
 import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.ParkedSelection;
 import io.ridgeline.client.Position;
@@ -35,7 +36,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -216,6 +219,121 @@ class ProjectionFailuresIT {
         accounts.inHandler = (_, _) -> {};
         client.groups().retry(model.group(), ParkedSelection.ALL);
         accounts.assertComplete(model);
+    }
+
+    /// {@return statements that put the tables of the first version back into their present state}
+    private String backUpTables() throws SQLException {
+        StringBuilder restore = new StringBuilder();
+        for (String name : List.of("ridgeline_ranges", "accounts")) {
+            String table = accounts.name + "_v1." + name;
+            Accounts.execute(pool, "CREATE TABLE %1$s_saved AS TABLE %1$s".formatted(table));
+            restore.append("DELETE FROM %1$s; INSERT INTO %1$s TABLE %1$s_saved;".formatted(table));
+        }
+        return restore.toString();
+    }
+
+    @Test
+    void aStoppedVersionDoesNotServeFromARestoredDatabase() throws SQLException {
+        ReadModel model = accounts.start(pool, 1, false).after(accounts.deposit("a", 1));
+        String restore = backUpTables();
+        client.erasures().erase(Erase.stream(accounts.stream("a")));
+        accounts.retryBriefly(model);
+        accounts.inHandler = (_, amount) -> assertThat(amount).isNotEqualTo(99);
+        assertFails(
+                ErrorCode.GROUP_BLOCKED, "parked", () -> model.after(accounts.deposit("b", 99)));
+        model.close();
+
+        Accounts.execute(pool, restore);
+
+        assertThat(model.start().status().isReady()).isFalse();
+        until(() ->
+                assertFails(
+                        ErrorCode.GROUP_BLOCKED,
+                        "is stopped, so its tables may keep erased data",
+                        () -> Projections.of(client).awaitErasures(PATIENCE)));
+        accounts.inHandler = (_, _) -> {};
+        client.groups().retry(model.group(), ParkedSelection.ALL);
+        assertThat(accounts.rows(model)).isEqualTo(Map.of("b", "99,"));
+    }
+
+    @Test
+    void aQueryThatWaitsOutAFailoverDoesNotReadOlderTables() throws SQLException {
+        AtomicReference<@Nullable String> failover = new AtomicReference<>();
+        Thread reader = Thread.currentThread();
+        Transactions failingOver =
+                new Transactions() {
+                    @Override
+                    public <T extends @Nullable Object> T run(Work<T> work) throws Exception {
+                        String restore =
+                                reader.equals(Thread.currentThread())
+                                        ? failover.getAndSet(null)
+                                        : null;
+                        if (restore != null) {
+                            Accounts.execute(pool, restore);
+                            throw new SQLException("the primary is gone", "08006");
+                        }
+                        return Transactions.of(pool).run(work);
+                    }
+                };
+        ReadModel model =
+                accounts.start(accounts.withTables(failingOver, 1, false).build())
+                        .after(accounts.deposit("a", 1));
+        String restore = backUpTables();
+        model.after(accounts.deposit("a", 2));
+
+        failover.set(restore);
+
+        assertThat(accounts.rows(model)).isEqualTo(Map.of("a", "1,2,"));
+    }
+
+    @Test
+    void anOutageOfAModelThatAHandlerQueriesDoesNotStopIt() {
+        ReadModel other =
+                accounts.start(
+                        accounts.withTables(Transactions.of(pool), 1, false)
+                                .timeout(Duration.ofMillis(100))
+                                .build());
+        other.awaitReady(PATIENCE);
+        AtomicInteger outages = new AtomicInteger(1);
+        ProjectionBuilder.Handler querying =
+                (_, _) -> {
+                    if (outages.getAndDecrement() > 0) {
+                        other.read(_ -> {
+                            throw new SQLException("it is down", "08006");
+                        });
+                    }
+                };
+        ReadModel model =
+                accounts.start(
+                        accounts.withTables(Transactions.of(pool), 2, false)
+                                .onEvent(querying)
+                                .build());
+
+        accounts.assertComplete(model.after(accounts.deposit("a", 1)));
+        assertThat(outages).hasValueLessThan(0);
+    }
+
+    @Test
+    void aModelWhoseThreadHasFailedStaysInTheHealthChecks() {
+        AtomicBoolean isBroken = new AtomicBoolean();
+        Transactions breaking =
+                new Transactions() {
+                    @Override
+                    public <T extends @Nullable Object> T run(Work<T> work) throws Exception {
+                        if (isBroken.get()) {
+                            throw new NoClassDefFoundError("of a test");
+                        }
+                        return Transactions.of(pool).run(work);
+                    }
+                };
+        ReadModel model = accounts.start(accounts.withTables(breaking, 1, false).build());
+        model.awaitReady(PATIENCE);
+
+        isBroken.set(true);
+
+        until(() -> assertThat(model.status().toString()).contains("NoClassDefFoundError"));
+        assertThat(model.status().state()).isEqualTo(ProjectionStatus.State.STOPPED);
+        assertThat(ReadModel.startedBy(client)).containsExactly(model);
     }
 
     /// Some of the other streams are in the range of the parked one, and overtake it.

@@ -4,6 +4,7 @@ import static io.ridgeline.it.projections.Accounts.PATIENCE;
 import static io.ridgeline.it.projections.Accounts.assertFails;
 import static io.ridgeline.it.projections.Accounts.until;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.zaxxer.hikari.HikariDataSource;
@@ -23,7 +24,9 @@ import io.ridgeline.it.process.Node;
 import io.ridgeline.it.process.TestEnvironment;
 import io.ridgeline.storage.postgres.TestDatabase;
 import java.nio.file.Path;
+import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +39,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Rebuilds, retirements, erasures and trims, on PostgreSQL.
@@ -252,6 +256,74 @@ class ProjectionVersionsIT {
     }
 
     @Test
+    void aRetirementThatWaitsForADumpDoesNotHoldUpTheRunningVersion() throws SQLException {
+        accounts.start(pool, 1, false).after(accounts.deposit("a", 1)).close();
+        ReadModel next = accounts.start(pool, 2, false).after(Position.START);
+        try (Connection dump = pool.getConnection();
+                Statement statement = dump.createStatement()) {
+            dump.setAutoCommit(false);
+            statement.execute("SELECT * FROM " + accounts.name + "_v1.accounts");
+            until(() ->
+                    assertFails(
+                            ErrorCode.TIMEOUT,
+                            "no instance has dropped the tables",
+                            () ->
+                                    Projections.of(client)
+                                            .retire(accounts.name, 1, Duration.ofSeconds(3))));
+
+            // Only the thread that drops tables can rebuild these.
+            Accounts.execute(pool, "DROP SCHEMA " + accounts.name + "_v2 CASCADE");
+
+            until(() -> accounts.assertComplete(next));
+            dump.rollback();
+        }
+        Projections.of(client).retire(accounts.name, 1, PATIENCE);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "DROP TABLE IF EXISTS %1$s; CREATE TABLE %1$s (id INT)|which it has not created",
+                "BEGIN; DROP TABLE IF EXISTS %1$s; COMMIT;|leave out BEGIN and COMMIT",
+                "DROP TABLE IF EXISTS %1$s; COMMIT;|leave out BEGIN and COMMIT"
+            })
+    void aScriptCannotDropATableOfTheApplication(String script, String cause) throws SQLException {
+        String own = accounts.name + "_own";
+        Accounts.execute(pool, "CREATE TABLE " + own + " (id INT)");
+
+        assertFails(
+                ErrorCode.INVALID_REQUEST,
+                cause,
+                () ->
+                        accounts.start(
+                                accounts.withTables(Transactions.of(pool), 1, false)
+                                        .tablesSql(script.formatted(own))
+                                        .build()));
+
+        Accounts.execute(pool, "SELECT * FROM " + own);
+    }
+
+    @Test
+    void aScriptMayHaveFunctionsAndDropWhatItHasCreated() {
+        ReadModel model =
+                accounts.start(
+                        accounts.withTables(Transactions.of(pool), 1, false)
+                                .tablesSql(
+                                        """
+                                        DROP TABLE IF EXISTS scratch;
+                                        CREATE TABLE scratch AS SELECT 1;
+                                        DROP TABLE scratch;
+                                        CREATE FUNCTION answer() RETURNS TEXT AS $$ BEGIN RETURN 'it''s \\?'; END $$ LANGUAGE plpgsql;
+                                        SELECT answer(); -- The end.
+                                        """)
+                                .build());
+
+        assertThat(model.query("SELECT answer()", row -> row.getString(1)))
+                .containsExactly("it's \\?");
+    }
+
+    @Test
     void tablesWithoutAGroupAreKeptAndReported() {
         accounts.start(pool, 1, false).after(accounts.deposit("a", 1)).close();
         until(() -> Projections.of(client).retireKeepingTables(accounts.name, 1));
@@ -299,6 +371,26 @@ class ProjectionVersionsIT {
                 ErrorCode.GROUP_BLOCKED,
                 "version 1 of projection %s has parked stream %s"
                         .formatted(accounts.name, accounts.stream("a")),
+                () -> Projections.of(client).awaitErasures(PATIENCE));
+        assertThatThrownBy(() -> client.groups().skip(model.group(), ParkedSelection.ALL, false))
+                .hasMessageContaining("is parked at the notice of an erasure");
+        accounts.inHandler = (_, _) -> {};
+        client.groups().retry(model.group(), ParkedSelection.ALL);
+        Projections.of(client).awaitErasures(PATIENCE);
+        assertThat(accounts.rows(model)).isEmpty();
+    }
+
+    @Test
+    void labelsCannotHideAVersionFromThatWait() {
+        ReadModel model = accounts.start(pool, 1, false).after(accounts.deposit("a", 1));
+        model.close();
+        until(() -> assertThat(Projections.of(client).get(accounts.name, 1).isRunning()).isFalse());
+
+        client.groups().setLabels(model.group(), Map.of("projection.retirement", "dropped"));
+
+        assertFails(
+                ErrorCode.GROUP_BLOCKED,
+                "is neither running nor retired",
                 () -> Projections.of(client).awaitErasures(PATIENCE));
     }
 

@@ -368,8 +368,29 @@ public final class GroupService {
     public CompletableFuture<ParkedStreamsChange> skip(
             SkipParkedEventsRequest request, CallAccess caller) {
         requireValid(request.getSelection());
-        return command(request.getGroup(), Kind.SKIP, request, caller, ParkedStreamsChange.parser())
+        String group = request.getGroup();
+        GetGroupRequest status = GetGroupRequest.newBuilder().setGroup(group).build();
+        return command(group, Kind.GET, status, caller, GroupStatus.parser())
+                .thenCompose(found ->
+                        GroupSelection.isProjection(group, found.getDefinition())
+                                ? skipExceptNotices(request, caller)
+                                : skipUnchecked(request, caller))
                 .thenCompose(this::withErrors);
+    }
+
+    private CompletableFuture<ParkedStreamsChange> skipExceptNotices(
+            SkipParkedEventsRequest request, CallAccess caller) {
+        return skipUnchecked(request.toBuilder().setDryRun(true).build(), caller)
+                .thenCompose(found ->
+                        lookUp(() ->
+                                ParkedNotices.requireNone(request, found.getStreamsList(), reads)))
+                .thenCompose(checked -> skipUnchecked(checked, caller));
+    }
+
+    private CompletableFuture<ParkedStreamsChange> skipUnchecked(
+            SkipParkedEventsRequest request, CallAccess caller) {
+        return command(
+                request.getGroup(), Kind.SKIP, request, caller, ParkedStreamsChange.parser());
     }
 
     /// The command has taken effect, so it must not fail for lack of the errors.

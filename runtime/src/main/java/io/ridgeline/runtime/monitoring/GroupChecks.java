@@ -1,6 +1,5 @@
 package io.ridgeline.runtime.monitoring;
 
-import io.ridgeline.api.forms.ReservedNames;
 import io.ridgeline.api.v1.GroupMode;
 import io.ridgeline.api.v1.GroupState;
 import io.ridgeline.api.v1.GroupStatus;
@@ -95,7 +94,7 @@ record GroupChecks(Duration patience) {
         }
         if (group.getMemberCount() == 0) {
             text.append(", and has no members");
-            if (group.getDefinition().containsLabels(ReservedNames.PROJECTION_LABEL)) {
+            if (GroupSelection.isProjection(group.getName(), group.getDefinition())) {
                 text.append(
                         "; it holds back retention until its version is started again, or retired with 'ridgeline projection retire'");
             }

@@ -6,9 +6,11 @@ import io.quarkus.arc.ManagedContext;
 import io.ridgeline.client.projection.Transactions;
 import jakarta.enterprise.inject.Instance;
 import jakarta.inject.Singleton;
+import jakarta.transaction.Synchronization;
 import jakarta.transaction.SystemException;
 import jakarta.transaction.Transaction;
 import jakarta.transaction.TransactionManager;
+import jakarta.transaction.TransactionSynchronizationRegistry;
 import java.sql.Connection;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 @DefaultBean
 public final class JtaTransactions implements Transactions {
     private final TransactionManager manager;
+    private final TransactionSynchronizationRegistry registry;
     private final Instance<DataSource> source;
     private final Instance<PendingChanges> pending;
 
@@ -28,11 +31,26 @@ public final class JtaTransactions implements Transactions {
         void flush();
     }
 
+    /// Quarkus calls it before Agroal's own synchronization, which returns the connection.
+    ///
+    /// @param physical the driver's connection, since the handle is closed by then
+    private record CleanUp(Work<?> work, Connection physical) implements Synchronization {
+        @Override
+        public void beforeCompletion() {}
+
+        @Override
+        public void afterCompletion(int status) {
+            work.cleanUp(physical);
+        }
+    }
+
     JtaTransactions(
             TransactionManager manager,
+            TransactionSynchronizationRegistry registry,
             Instance<DataSource> source,
             Instance<PendingChanges> pending) {
         this.manager = manager;
+        this.registry = registry;
         this.source = source;
         this.pending = pending;
     }
@@ -66,6 +84,8 @@ public final class JtaTransactions implements Transactions {
                 throw new IllegalStateException(
                         "projections need transactions; remove quarkus.datasource.jdbc.transactions=disabled");
             }
+            registry.registerInterposedSynchronization(
+                    new CleanUp(work, connection.unwrap(Connection.class)));
             result = work.run(connection, () -> pending.forEach(PendingChanges::flush));
         } catch (Exception | Error e) {
             try {

@@ -74,7 +74,7 @@ public final class GroupFeed implements EventFeed {
 
     /// Adds a placeholder for each trimmed event of the group (G19). Call it before the first read.
     public void reportTrimmed() {
-        indexFilter = indexFilter.withDeleted();
+        indexFilter = indexFilter.withTrimmed();
         selectsTrimmed = selection.ofPlaceholders();
     }
 

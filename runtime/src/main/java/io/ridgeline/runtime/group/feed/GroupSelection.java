@@ -1,5 +1,7 @@
 package io.ridgeline.runtime.group.feed;
 
+import static io.ridgeline.api.forms.ReservedNames.PROJECTION_LABEL;
+
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.ridgeline.api.v1.Filter;
 import io.ridgeline.api.v1.GroupAffinity;
@@ -28,6 +30,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 
 /// The events of a group. Immutable.
 public final class GroupSelection {
@@ -155,14 +158,25 @@ public final class GroupSelection {
     }
 
     /// {@return the same events with the affinity of another selection, and its labels if it has
-    /// any}
-    public GroupSelection updatedBy(GroupSelection other) {
+    /// any} A projection keeps its label, without which a wait for erasures would miss it.
+    ///
+    /// @param group the name of the group with this selection
+    public GroupSelection updatedBy(GroupSelection other, String group) {
         GroupDefinition.Builder updated =
                 definition.toBuilder().setAffinity(other.definition.getAffinity());
         if (other.definition.getLabelsCount() > 0) {
             updated.clearLabels().putAllLabels(other.definition.getLabelsMap());
         }
+        if (isProjection(group, definition)) {
+            updated.putLabels(PROJECTION_LABEL, definition.getLabelsOrThrow(PROJECTION_LABEL));
+        }
         return new GroupSelection(updated.build());
+    }
+
+    /// {@return whether a group is a version of a projection} Its name is then `LABEL.vVERSION`.
+    public static boolean isProjection(String group, GroupDefinition definition) {
+        String label = definition.getLabelsOrDefault(PROJECTION_LABEL, "");
+        return group.matches(Pattern.quote(label) + "\\.v[1-9][0-9]*");
     }
 
     /// {@return whether the definitions differ at most in their labels and affinity}
@@ -224,7 +238,7 @@ public final class GroupSelection {
 
     /// {@return a test for whether the filter had selected the event behind a placeholder}
     Predicate<Events> ofPlaceholders() {
-        EventFilter deleted = filter.withDeleted();
+        EventFilter deleted = filter.withTrimmed();
         return placeholder ->
                 SystemNames.isClientStream(placeholder.stream())
                         && !SystemNames.isSystemEvent(HiddenEvents.originalType(placeholder))

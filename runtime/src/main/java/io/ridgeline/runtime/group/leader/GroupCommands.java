@@ -197,7 +197,8 @@ final class GroupCommands {
         }
         RetryPolicy before = GroupStatuses.retries(group.settings());
         RetryPolicy after = merged(before, create, stored);
-        GroupSelection updated = create.hasDefinition() ? stored.updatedBy(wanted) : stored;
+        GroupSelection updated =
+                create.hasDefinition() ? stored.updatedBy(wanted, group.name()) : stored;
         boolean isChanged =
                 !updated.definition().equals(stored.definition()) || !after.equals(before);
         if (isChanged) {

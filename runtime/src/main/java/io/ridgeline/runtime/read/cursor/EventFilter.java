@@ -1,5 +1,6 @@
 package io.ridgeline.runtime.read.cursor;
 
+import io.ridgeline.api.forms.ReservedNames;
 import io.ridgeline.api.v1.Filter;
 import io.ridgeline.engine.query.HiddenEvents;
 import io.ridgeline.runtime.access.NoticeStreams;
@@ -80,6 +81,16 @@ public final class EventFilter {
     /// original type} Only a scan of several partitions delivers those of trimmed events.
     public EventFilter withDeleted() {
         return new EventFilter(this, true);
+    }
+
+    /// {@return a filter like [#withDeleted] that also matches the gaps of imported streams} Their
+    /// events may have had any type.
+    public EventFilter withTrimmed() {
+        Filter.Builder widened = given.toBuilder();
+        if (!types.isEmpty()) {
+            widened.addTypes(ReservedNames.TRIMMED_BEFORE_IMPORT_TYPE);
+        }
+        return of(widened.build()).withDeleted();
     }
 
     boolean wantsDeleted() {

@@ -17,6 +17,7 @@ import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.projection.Erased;
 import io.ridgeline.client.projection.Fold;
 import io.ridgeline.client.projection.Projections;
+import io.ridgeline.client.projection.Transactions;
 import io.smallrye.health.SmallRyeHealthReporter;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Produces;
@@ -26,7 +27,14 @@ import jakarta.persistence.Entity;
 import jakarta.persistence.Id;
 import jakarta.persistence.Table;
 import jakarta.transaction.Transactional;
+import java.io.Flushable;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import org.jboss.shrinkwrap.api.asset.StringAsset;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -52,6 +60,7 @@ class ProjectionsIT {
 
     @Inject RidgelineClient client;
     @Inject ReadModels models;
+    @Inject Transactions transactions;
     @Inject Fold<Loans> loans;
     @Inject SmallRyeHealthReporter health;
 
@@ -165,5 +174,42 @@ class ProjectionsIT {
         client.erasures().erase(Erase.stream("book-1"));
         Projections.of(client).awaitErasures(PATIENCE);
         assertThat(models.of(HeavyBooks.class).<Long>read(sql -> Book.count())).isZero();
+    }
+
+    /// MariaDB's limit for idle transactions is removed there, and must cover the commit.
+    @Test
+    void aTransactionCleansUpItsConnectionAfterTheCommit() throws Exception {
+        assertThat(uncommittedAround(transactions)).containsExactly(true, false);
+    }
+
+    /// {@return the uncommitted changes of a connection to H2 before and after a commit}
+    private static List<Boolean> uncommittedAround(Transactions transactions) throws Exception {
+        List<Boolean> uncommitted = new ArrayList<>();
+        transactions.run(
+                new Transactions.Work<Boolean>() {
+                    @Override
+                    public Boolean run(Connection connection, Flushable pending)
+                            throws SQLException {
+                        try (Statement statement = connection.createStatement()) {
+                            statement.execute("CREATE TABLE probe (id INT)");
+                            statement.execute("INSERT INTO probe VALUES (1)");
+                        }
+                        cleanUp(connection);
+                        return true;
+                    }
+
+                    @Override
+                    public void cleanUp(Connection connection) {
+                        try (Statement statement = connection.createStatement();
+                                ResultSet row =
+                                        statement.executeQuery(
+                                                "SELECT TRANSACTION_ID() IS NOT NULL")) {
+                            uncommitted.add(row.next() && row.getBoolean(1));
+                        } catch (SQLException e) {
+                            throw new IllegalStateException(e);
+                        }
+                    }
+                });
+        return uncommitted;
     }
 }
