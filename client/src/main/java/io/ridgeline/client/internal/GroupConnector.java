@@ -4,6 +4,8 @@ import io.ridgeline.api.v1.ConsumeRequest;
 import io.ridgeline.api.v1.ConsumeResponse;
 import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.Outcome;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +24,9 @@ public final class GroupConnector {
     private volatile long session;
     private volatile long groupId;
     private volatile boolean isNodeTooOld;
+
+    /// The nodes that were too old in this round of attempts. For the thread of [#run].
+    private final Set<Node> oldNodes = new HashSet<>();
 
     /// The side that handles events.
     public interface Member extends GroupCall.Receiver {
@@ -62,7 +67,7 @@ public final class GroupConnector {
         Nodes nodes = feeds.nodes();
         NodeSelector selector = NodeSelector.any(nodes, false);
         for (int failures = 1; closed.getCount() > 0; failures++) {
-            Node node = selector.next(System.nanoTime());
+            Node node = next(nodes, selector);
             if (nodes.isClosed()) {
                 throw Feed.cancelled("the client was closed");
             }
@@ -76,13 +81,21 @@ public final class GroupConnector {
             long before = session;
             Failure failure = node == null ? null : attempt(node);
             failures = session == before ? failures : 1;
-            if (node != null && failure != null && closed.getCount() > 0 && !nodes.isClosed()) {
+            if (node != null && failure != null && isNodeTooOld) {
+                // It is healthy, so the other requests of the client need not avoid it.
+                oldNodes.add(node);
+                member.onDisconnected(failure);
+            } else if (node != null
+                    && failure != null
+                    && closed.getCount() > 0
+                    && !nodes.isClosed()) {
                 // Another node may have an intact replica.
                 if (!failure.isTransient()
                         && failure.code() != ErrorCode.DAMAGED
                         && failure.code() != ErrorCode.INTERNAL) {
                     throw failure.toException();
                 }
+                oldNodes.clear();
                 UnaryCalls.note(node, failure);
                 selector.failed(node, failure);
                 member.onDisconnected(failure);
@@ -91,6 +104,22 @@ public final class GroupConnector {
             isNodeTooOld = false;
             boolean unused = closed.await(pauseMillis, TimeUnit.MILLISECONDS);
         }
+    }
+
+    /// The selector follows the preference of the whole client, which may stay with an old node.
+    private @Nullable Node next(Nodes nodes, NodeSelector selector) {
+        long nowNanos = System.nanoTime();
+        Node preferred = selector.next(nowNanos);
+        if (preferred == null || !oldNodes.contains(preferred)) {
+            return preferred;
+        }
+        for (Node other : nodes.all()) {
+            if (other.isUsable(nowNanos) && !oldNodes.contains(other)) {
+                return other;
+            }
+        }
+        oldNodes.clear();
+        return preferred;
     }
 
     private @Nullable Failure attempt(Node node) throws InterruptedException {

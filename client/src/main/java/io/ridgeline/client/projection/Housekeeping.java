@@ -3,6 +3,7 @@ package io.ridgeline.client.projection;
 import io.ridgeline.client.NotFoundException;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.RidgelineException;
+import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -77,8 +78,18 @@ final class Housekeeping {
         } else if (found.isEmpty()) {
             schemas.forget(version);
         } else if (found.get().awaitsDrop()) {
-            schemas.dropTables(
-                    version, () -> find(version).filter(ProjectionVersion::awaitsDrop).isPresent());
+            try {
+                schemas.dropTables(
+                        version,
+                        () -> find(version).filter(ProjectionVersion::awaitsDrop).isPresent());
+            } catch (SQLException | RuntimeException e) {
+                if (!SqlFailures.isConflict(e)) {
+                    throw e;
+                }
+                return Optional.of(
+                        "version %d is being retired, but another transaction holds locks in the schema %s"
+                                .formatted(version, database.schemaOf(version)));
+            }
             if (!schemas.hasTables(version)) {
                 found.get().mark(client, ProjectionVersion.DROPPED);
                 LOG.log(

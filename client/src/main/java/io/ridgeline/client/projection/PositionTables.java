@@ -160,6 +160,21 @@ final class PositionTables {
         return sql.query(SELECT + " ORDER BY range_index", PositionTables::rowOf);
     }
 
+    /// {@return the generation and the writes of all ranges, without their other columns}
+    static List<Row> readCounts(Tables sql) throws SQLException {
+        return sql.query(
+                "SELECT range_index, generation, writes FROM " + RANGES,
+                row ->
+                        new Row(
+                                row.getInt(1),
+                                row.getLong(2),
+                                row.getLong(3),
+                                -1,
+                                -1,
+                                Phase.BUILDING,
+                                ""));
+    }
+
     /// {@return some rows by their index} All callers lock them in that order.
     static SortedMap<Integer, Row> lock(Tables sql, Collection<Integer> ranges)
             throws SQLException {

@@ -6,54 +6,85 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 
-/// Runs the script of a version in PostgreSQL, where a name that is missing in the version's schema
-/// finds the application's own table. The caller must roll back after an exception.
+/// Runs the script of a version in PostgreSQL, where a name that the version's schema lacks would
+/// find an object of the application. The caller must roll back after an exception.
 final class PostgresScript {
+    /// A type, a class of operators, or a function is undefined.
+    private static final Set<String> NEEDS_EXTENSION = Set.of("42704", "42883");
+
     private static final String FEATURE_NOT_SUPPORTED = "0A000";
 
-    private static final String VISIBLE =
-            "SELECT c.oid, n.nspname || '.' || c.relname FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace"
-                    + " WHERE n.nspname = ANY (current_schemas(false)) ORDER BY c.oid";
+    private static final String FOREIGN_OBJECTS =
+            "SELECT o.oid, n.nspname || '.' || o.name FROM (SELECT oid, relnamespace AS space, relname AS name FROM pg_class"
+                    + " UNION ALL SELECT oid, typnamespace, typname FROM pg_type UNION ALL SELECT oid, pronamespace, proname FROM pg_proc) o"
+                    + " JOIN pg_namespace n ON n.oid = o.space WHERE n.nspname = ANY (current_schemas(false)) AND n.nspname <> current_schema()";
 
-    /// The lock tells the drops of this transaction from those of others.
-    private static final String DROPPED =
-            "SELECT relation FROM pg_locks WHERE pid = pg_backend_pid() AND mode = 'AccessExclusiveLock'"
-                    + " AND relation NOT IN (SELECT oid FROM pg_class) ORDER BY relation";
+    /// `DROP`, `TRUNCATE` and most forms of `ALTER` take this lock.
+    private static final String LOCKED =
+            "SELECT coalesce(relation, objid) FROM pg_locks WHERE pid = pg_backend_pid() AND mode = 'AccessExclusiveLock' ORDER BY 1";
 
     private PostgresScript() {}
 
-    /// @throws ProjectionException if it drops a table or an index that it has not created
+    /// Runs a script that sees only the version's schema. If it needs the types or functions of
+    /// another one, it runs again with the whole search path.
+    ///
+    /// @throws ProjectionException if it then drops or alters an object of another schema
     static void run(Tables sql, String script) throws SQLException {
-        Map<Long, String> before = new HashMap<>();
-        sql.query(VISIBLE, row -> before.put(row.getLong(1), row.getString(2)));
-        runWithoutCommits(sql, script);
-        List<String> lost =
-                sql.query(DROPPED, row -> before.get(row.getLong(1))).stream()
+        String path = sql.query("SHOW search_path", row -> row.getString(1)).get(0);
+        set(sql, "ridgeline.script", script);
+        sql.execute("SAVEPOINT ridgeline_script");
+        try {
+            sql.execute("SELECT set_config('search_path', quote_ident(current_schema()), true)");
+            runWithoutCommits(sql);
+            set(sql, "search_path", path);
+        } catch (SQLException e) {
+            if (!NEEDS_EXTENSION.contains(String.valueOf(e.getSQLState()))) {
+                throw e;
+            }
+            sql.execute("ROLLBACK TO SAVEPOINT ridgeline_script");
+            runGuarded(sql);
+        }
+    }
+
+    private static void runGuarded(Tables sql) throws SQLException {
+        Map<Long, String> foreign = new HashMap<>();
+        sql.query(FOREIGN_OBJECTS, row -> foreign.put(row.getLong(1), row.getString(2)));
+        // Dropping the earlier tables of the version has locked those that they refer to.
+        sql.query(LOCKED, row -> foreign.remove(row.getLong(1)));
+        runWithoutCommits(sql);
+        List<String> changed =
+                sql.query(LOCKED, row -> foreign.get(row.getLong(1))).stream()
                         .filter(Objects::nonNull)
+                        .sorted()
                         .toList();
-        if (!lost.isEmpty()) {
+        if (!changed.isEmpty()) {
             throw new ProjectionException(
                     ErrorCode.INVALID_REQUEST,
-                    "its script would drop %s, which it has not created; remove the DROP statements, since it runs in an empty schema"
-                            .formatted(lost.get(0)));
+                    "its script would drop or alter %s, which it has not created; remove that statement, since the script begins in an empty schema"
+                            .formatted(String.join(", ", changed)));
         }
+    }
+
+    private static void set(Tables sql, String setting, String value) throws SQLException {
+        sql.query("SELECT 1 FROM set_config(?, ?, true)", row -> true, setting, value);
     }
 
     /// A `COMMIT` would end the search path of the version, and make a drop final. `EXECUTE`
     /// refuses it.
-    private static void runWithoutCommits(Tables sql, String script) throws SQLException {
-        sql.query("SELECT 1 FROM set_config('ridgeline.script', ?, true)", row -> true, script);
+    private static void runWithoutCommits(Tables sql) throws SQLException {
         try {
             sql.execute("DO $$ BEGIN EXECUTE current_setting('ridgeline.script'); END $$");
         } catch (SQLException e) {
-            if (!FEATURE_NOT_SUPPORTED.equals(e.getSQLState())) {
+            String cause = SqlFailures.describe(e);
+            if (!FEATURE_NOT_SUPPORTED.equals(e.getSQLState()) || !cause.contains("EXECUTE")) {
                 throw e;
             }
             throw new ProjectionException(
                     ErrorCode.INVALID_REQUEST,
-                    "cannot create its tables: %s; a script runs in one transaction, so leave out BEGIN and COMMIT"
-                            .formatted(SqlFailures.describe(e)),
+                    "cannot create its tables: %s; leave out BEGIN, COMMIT, SAVEPOINT and SELECT INTO"
+                            .formatted(cause),
                     e);
         }
     }

@@ -194,18 +194,14 @@ public sealed class ReadModel implements AutoCloseable permits Fold {
     /// @return the result of the reader, whose unchecked exceptions pass
     public <T extends @Nullable Object> T read(Reader<T> reader) {
         Deadline deadline = new Deadline(definition.timeout());
-        for (boolean isRepeated = false; ; isRepeated = true) {
+        while (true) {
             awaitReady(deadline);
-            boolean followsOutage =
-                    isRepeated || status().state() == ProjectionStatus.State.WAITING_FOR_DATABASE;
+            Database.Work<Boolean> isOutdated = Objects.requireNonNull(supervisor).isOutdated();
             try {
                 return database.inside(
                         false,
                         sql -> {
-                            // After a failover, this query can be the first to reach the new
-                            // server.
-                            if (followsOutage
-                                    && Objects.requireNonNull(supervisor).isRestored(sql)) {
+                            if (isOutdated.run(sql)) {
                                 throw new SQLRecoverableException(
                                         "its database was emptied or restored");
                             }

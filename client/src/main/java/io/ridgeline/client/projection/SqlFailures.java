@@ -48,6 +48,11 @@ final class SqlFailures {
                                 || cause.getErrorCode() == MARIADB_LOCK_TIMEOUT);
     }
 
+    /// {@return whether PostgreSQL has ended a transaction that paused for too long}
+    static boolean wasIdle(Throwable failure) {
+        return causes(failure).stream().anyMatch(cause -> "25P03".equals(cause.getSQLState()));
+    }
+
     /// {@return whether the same work may succeed later}
     static boolean mayPass(Throwable failure) {
         return isOutage(failure) || isConflict(failure);

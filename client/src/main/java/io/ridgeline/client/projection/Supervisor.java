@@ -23,6 +23,7 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps an instance in the group of its version while the database works. Its thread reads the
@@ -290,14 +291,26 @@ final class Supervisor implements Session.Listener, FreshStartListener {
         if (definition.handlesErasures()) {
             read.erasureNotices();
         }
-        return (ordinal < 0 ? read : read.afterOrdinal(ordinal)).first();
+        try (Stream<RecordedEvent> events =
+                (ordinal < 0 ? read : read.afterOrdinal(ordinal)).stream()) {
+            // Groups get no other events of the system.
+            return events.filter(event -> event.isErasureNotice() || !event.type().startsWith("$"))
+                    .findFirst();
+        }
     }
 
-    /// {@return whether the rows in a query's transaction are older than some that were seen}
-    boolean isRestored(Tables sql) throws SQLException {
+    /// {@return a test for whether a transaction that begins after this call has older tables than
+    /// this instance has seen} After a failover, a query can be the first to reach the new server.
+    Database.Work<Boolean> isOutdated() {
         Predicate<Row> isRestored = known.isRestored();
-        List<Row> rows = PositionTables.readAll(sql);
-        return rows.size() < definition.rangeCount() || rows.stream().anyMatch(isRestored);
+        // Readiness ends before the known rows are forgotten.
+        boolean wasReady = isReady;
+        return sql -> {
+            List<Row> rows = PositionTables.readCounts(sql);
+            return !wasReady
+                    || rows.size() < definition.rangeCount()
+                    || rows.stream().anyMatch(isRestored);
+        };
     }
 
     private void endSessionIfOver() {
@@ -347,7 +360,7 @@ final class Supervisor implements Session.Listener, FreshStartListener {
 
     private void onDatabaseFailure(Exception failure) {
         endSession();
-        if (isPrepared || SqlFailures.mayPass(failure)) {
+        if (isPrepared || SqlFailures.mayPass(failure) || SqlFailures.wasIdle(failure)) {
             onOutage(failure);
         } else if (failure instanceof ProjectionException refusal) {
             stop(refusal);

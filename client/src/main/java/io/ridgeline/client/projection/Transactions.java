@@ -24,7 +24,8 @@ public interface Transactions {
         default void cleanUp(Connection connection) {}
     }
 
-    /// Does some work in a new transaction, which it commits, or rolls back after any exception.
+    /// Does some work in a new transaction, which it commits, or rolls back after any exception. It
+    /// must also call [Work#cleanUp], so a wrapper of the work has to pass that on.
     ///
     /// @param <T> the result
     /// @throws Exception that of the work or of the database, which may be wrapped

@@ -21,6 +21,7 @@ import io.ridgeline.it.process.Node;
 import io.ridgeline.it.process.TestEnvironment;
 import io.ridgeline.storage.postgres.PgBouncer;
 import io.ridgeline.storage.postgres.TestDatabase;
+import java.io.Flushable;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -91,19 +92,18 @@ class ProjectionContractIT {
             Accounts first = new Accounts(cutOff, accounts.name);
             AtomicReference<@Nullable Thread> handling = new AtomicReference<>();
             first.inHandler = (_, _) -> handling.set(Thread.currentThread());
+            Runnable freeze =
+                    () -> {
+                        if (Thread.currentThread().equals(handling.get())) {
+                            frozen.complete(true);
+                            thawed.join();
+                        }
+                    };
             Transactions freezing =
                     new Transactions() {
                         @Override
                         public <T extends @Nullable Object> T run(Work<T> work) throws Exception {
-                            return Transactions.of(pool)
-                                    .run((connection, pending) -> {
-                                        T result = work.run(connection, pending);
-                                        if (Thread.currentThread().equals(handling.get())) {
-                                            frozen.complete(true);
-                                            thawed.join();
-                                        }
-                                        return result;
-                                    });
+                            return Transactions.of(pool).run(andThen(work, freeze));
                         }
                     };
             accounts.deposit("a", 1, 2);
@@ -120,6 +120,23 @@ class ProjectionContractIT {
                 thawed.complete(true);
             }
         }
+    }
+
+    private static <T extends @Nullable Object> Transactions.Work<T> andThen(
+            Transactions.Work<T> work, Runnable beforeCommit) {
+        return new Transactions.Work<>() {
+            @Override
+            public T run(Connection connection, Flushable pending) throws Exception {
+                T result = work.run(connection, pending);
+                beforeCommit.run();
+                return result;
+            }
+
+            @Override
+            public void cleanUp(Connection connection) {
+                work.cleanUp(connection);
+            }
+        };
     }
 
     @Test

@@ -38,7 +38,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -256,32 +255,15 @@ class ProjectionFailuresIT {
         assertThat(accounts.rows(model)).isEqualTo(Map.of("b", "99,"));
     }
 
-    @Test
-    void aQueryThatWaitsOutAFailoverDoesNotReadOlderTables() throws SQLException {
-        AtomicReference<@Nullable String> failover = new AtomicReference<>();
-        Thread reader = Thread.currentThread();
-        Transactions failingOver =
-                new Transactions() {
-                    @Override
-                    public <T extends @Nullable Object> T run(Work<T> work) throws Exception {
-                        String restore =
-                                reader.equals(Thread.currentThread())
-                                        ? failover.getAndSet(null)
-                                        : null;
-                        if (restore != null) {
-                            Accounts.execute(pool, restore);
-                            throw new SQLException("the primary is gone", "08006");
-                        }
-                        return Transactions.of(pool).run(work);
-                    }
-                };
-        ReadModel model =
-                accounts.start(accounts.withTables(failingOver, 1, false).build())
-                        .after(accounts.deposit("a", 1));
+    /// A pool hides a failover: it waits for the new server.
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aQueryAfterAFailoverDoesNotReadOlderTables(boolean byStream) throws SQLException {
+        ReadModel model = accounts.start(pool, 1, byStream).after(accounts.deposit("a", 1));
         String restore = backUpTables();
         model.after(accounts.deposit("a", 2));
 
-        failover.set(restore);
+        Accounts.execute(pool, restore);
 
         assertThat(accounts.rows(model)).isEqualTo(Map.of("a", "1,2,"));
     }

@@ -11,6 +11,8 @@ import io.ridgeline.api.v1.UserInfo;
 import io.ridgeline.client.AccessDeniedException;
 import io.ridgeline.client.Erase;
 import io.ridgeline.client.ErrorCode;
+import io.ridgeline.client.ParkedSelection;
+import io.ridgeline.client.Position;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Users;
 import io.ridgeline.client.projection.Fold;
@@ -20,6 +22,7 @@ import io.ridgeline.client.projection.Projections;
 import io.ridgeline.client.projection.ReadModel;
 import io.ridgeline.client.projection.Transactions;
 import io.ridgeline.it.process.Cli;
+import io.ridgeline.it.process.LocalCluster;
 import io.ridgeline.it.process.Node;
 import io.ridgeline.it.process.TestEnvironment;
 import io.ridgeline.spi.event.Transaction;
@@ -28,7 +31,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -169,6 +174,34 @@ class ProjectionInteropIT {
         return Transaction.parse(stored.getPayload().asReadOnlyByteBuffer())
                 .firstEvent()
                 .isPurged();
+    }
+
+    @Test
+    @Tag("ci")
+    void aSkipLooksForNoticesInPartitionsThatItsNodeLacks() {
+        try (LocalCluster four =
+                        LocalCluster.of(
+                                        TestEnvironment.folder(getClass(), "spread"),
+                                        4,
+                                        each -> each.with("ridgeline.partitions", "8"))
+                                .start();
+                RidgelineClient client = RidgelineClient.connect(four.addresses());
+                Accounts accounts = new Accounts(client)) {
+            ReadModel model = accounts.start(pool, 1, true);
+            accounts.retryBriefly(model);
+            accounts.inHandler = (_, amount) -> assertThat(amount).isNotEqualTo(99);
+            IntStream.range(0, 40).forEach(account -> accounts.deposit("a" + account, 99, 1));
+            until(() ->
+                    assertThat(client.groups().status(model.group()).parkedStreams())
+                            .isEqualTo(40));
+            assertThat(four.partitionsOf(1)).hasSizeLessThan(8);
+
+            assertThat(client.groups().skip(model.group(), ParkedSelection.ALL, false)).hasSize(40);
+
+            assertThat(accounts.rows(model.after(Position.START)).values())
+                    .hasSize(40)
+                    .containsOnly("1,");
+        }
     }
 
     /// An import gives the events other ordinals, so the old positions would repeat or skip some.

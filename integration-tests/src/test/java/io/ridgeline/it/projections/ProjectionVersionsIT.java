@@ -39,7 +39,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Rebuilds, retirements, erasures and trims, on PostgreSQL.
@@ -271,6 +270,7 @@ class ProjectionVersionsIT {
                                     Projections.of(client)
                                             .retire(accounts.name, 1, Duration.ofSeconds(3))));
 
+            until(() -> assertThat(next.status().warnings().toString()).contains("holds locks"));
             // Only the thread that drops tables can rebuild these.
             Accounts.execute(pool, "DROP SCHEMA " + accounts.name + "_v2 CASCADE");
 
@@ -278,49 +278,6 @@ class ProjectionVersionsIT {
             dump.rollback();
         }
         Projections.of(client).retire(accounts.name, 1, PATIENCE);
-    }
-
-    @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            value = {
-                "DROP TABLE IF EXISTS %1$s; CREATE TABLE %1$s (id INT)|which it has not created",
-                "BEGIN; DROP TABLE IF EXISTS %1$s; COMMIT;|leave out BEGIN and COMMIT",
-                "DROP TABLE IF EXISTS %1$s; COMMIT;|leave out BEGIN and COMMIT"
-            })
-    void aScriptCannotDropATableOfTheApplication(String script, String cause) throws SQLException {
-        String own = accounts.name + "_own";
-        Accounts.execute(pool, "CREATE TABLE " + own + " (id INT)");
-
-        assertFails(
-                ErrorCode.INVALID_REQUEST,
-                cause,
-                () ->
-                        accounts.start(
-                                accounts.withTables(Transactions.of(pool), 1, false)
-                                        .tablesSql(script.formatted(own))
-                                        .build()));
-
-        Accounts.execute(pool, "SELECT * FROM " + own);
-    }
-
-    @Test
-    void aScriptMayHaveFunctionsAndDropWhatItHasCreated() {
-        ReadModel model =
-                accounts.start(
-                        accounts.withTables(Transactions.of(pool), 1, false)
-                                .tablesSql(
-                                        """
-                                        DROP TABLE IF EXISTS scratch;
-                                        CREATE TABLE scratch AS SELECT 1;
-                                        DROP TABLE scratch;
-                                        CREATE FUNCTION answer() RETURNS TEXT AS $$ BEGIN RETURN 'it''s \\?'; END $$ LANGUAGE plpgsql;
-                                        SELECT answer(); -- The end.
-                                        """)
-                                .build());
-
-        assertThat(model.query("SELECT answer()", row -> row.getString(1)))
-                .containsExactly("it's \\?");
     }
 
     @Test
