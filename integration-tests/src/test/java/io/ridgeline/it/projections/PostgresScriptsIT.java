@@ -40,7 +40,7 @@ class PostgresScriptsIT {
                 pool,
                 """
                 DROP TABLE IF EXISTS orders;
-                DROP TYPE IF EXISTS state;
+                DROP TYPE IF EXISTS state CASCADE;
                 CREATE TYPE state AS ENUM ('open');
                 CREATE TABLE orders (id INT, state state);
                 INSERT INTO orders VALUES (7, 'open');
