@@ -25,8 +25,8 @@ public final class GroupConnector {
     private volatile long groupId;
     private volatile boolean isNodeTooOld;
 
-    /// The nodes that were too old in this round of attempts. For the thread of [#run].
-    private final Set<Node> oldNodes = new HashSet<>();
+    /// The nodes that were tried in vain since one was too old. For the thread of [#run].
+    private final Set<Node> passedOver = new HashSet<>();
 
     /// The side that handles events.
     public interface Member extends GroupCall.Receiver {
@@ -83,7 +83,7 @@ public final class GroupConnector {
             failures = session == before ? failures : 1;
             if (node != null && failure != null && isNodeTooOld) {
                 // It is healthy, so the other requests of the client need not avoid it.
-                oldNodes.add(node);
+                passedOver.add(node);
                 member.onDisconnected(failure);
             } else if (node != null
                     && failure != null
@@ -95,7 +95,11 @@ public final class GroupConnector {
                         && failure.code() != ErrorCode.INTERNAL) {
                     throw failure.toException();
                 }
-                oldNodes.clear();
+                if (session != before) {
+                    passedOver.clear();
+                } else if (!passedOver.isEmpty()) {
+                    passedOver.add(node);
+                }
                 UnaryCalls.note(node, failure);
                 selector.failed(node, failure);
                 member.onDisconnected(failure);
@@ -110,15 +114,15 @@ public final class GroupConnector {
     private @Nullable Node next(Nodes nodes, NodeSelector selector) {
         long nowNanos = System.nanoTime();
         Node preferred = selector.next(nowNanos);
-        if (preferred == null || !oldNodes.contains(preferred)) {
+        if (preferred == null || !passedOver.contains(preferred)) {
             return preferred;
         }
         for (Node other : nodes.all()) {
-            if (other.isUsable(nowNanos) && !oldNodes.contains(other)) {
+            if (other.isUsable(nowNanos) && !passedOver.contains(other)) {
                 return other;
             }
         }
-        oldNodes.clear();
+        passedOver.clear();
         return preferred;
     }
 

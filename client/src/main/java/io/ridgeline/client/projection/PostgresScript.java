@@ -30,8 +30,17 @@ final class PostgresScript {
     /// Runs a script that sees only the version's schema. If it needs the types or functions of
     /// another one, it runs again with the whole search path.
     ///
-    /// @throws ProjectionException if it then drops or alters an object of another schema
+    /// @throws ProjectionException if it drops or truncates an object elsewhere on that path
     static void run(Tables sql, String script) throws SQLException {
+        Map<Long, String> foreign = new HashMap<>();
+        sql.query(FOREIGN_OBJECTS, row -> foreign.put(row.getLong(1), row.getString(2)));
+        // Dropping the earlier tables of the version has locked those that they refer to.
+        sql.query(LOCKED, row -> foreign.remove(row.getLong(1)));
+        runIsolated(sql, script);
+        refuseChanges(sql, foreign);
+    }
+
+    private static void runIsolated(Tables sql, String script) throws SQLException {
         String path = sql.query("SHOW search_path", row -> row.getString(1)).get(0);
         set(sql, "ridgeline.script", script);
         sql.execute("SAVEPOINT ridgeline_script");
@@ -44,16 +53,11 @@ final class PostgresScript {
                 throw e;
             }
             sql.execute("ROLLBACK TO SAVEPOINT ridgeline_script");
-            runGuarded(sql);
+            runWithoutCommits(sql);
         }
     }
 
-    private static void runGuarded(Tables sql) throws SQLException {
-        Map<Long, String> foreign = new HashMap<>();
-        sql.query(FOREIGN_OBJECTS, row -> foreign.put(row.getLong(1), row.getString(2)));
-        // Dropping the earlier tables of the version has locked those that they refer to.
-        sql.query(LOCKED, row -> foreign.remove(row.getLong(1)));
-        runWithoutCommits(sql);
+    private static void refuseChanges(Tables sql, Map<Long, String> foreign) throws SQLException {
         List<String> changed =
                 sql.query(LOCKED, row -> foreign.get(row.getLong(1))).stream()
                         .filter(Objects::nonNull)

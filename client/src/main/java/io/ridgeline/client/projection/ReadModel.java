@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
@@ -197,6 +198,7 @@ public sealed class ReadModel implements AutoCloseable permits Fold {
         while (true) {
             awaitReady(deadline);
             Database.Work<Boolean> isOutdated = Objects.requireNonNull(supervisor).isOutdated();
+            AtomicBoolean isChecked = new AtomicBoolean();
             try {
                 return database.inside(
                         false,
@@ -205,10 +207,13 @@ public sealed class ReadModel implements AutoCloseable permits Fold {
                                 throw new SQLRecoverableException(
                                         "its database was emptied or restored");
                             }
+                            isChecked.set(true);
                             return reader.read(sql);
                         });
             } catch (Exception e) {
-                boolean mayPass = SqlFailures.mayPass(e);
+                // The check fails in a schema that was dropped, and is about to be rebuilt.
+                boolean mayPass =
+                        SqlFailures.mayPass(e) || (e instanceof SQLException && !isChecked.get());
                 if (!mayPass && e instanceof RuntimeException own) {
                     throw own;
                 } else if (!mayPass || !deadline.pause()) {

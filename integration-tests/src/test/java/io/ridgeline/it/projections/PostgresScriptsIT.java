@@ -12,6 +12,7 @@ import io.ridgeline.client.projection.Transactions;
 import io.ridgeline.it.process.Node;
 import io.ridgeline.it.process.TestEnvironment;
 import io.ridgeline.storage.postgres.TestDatabase;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -114,6 +115,19 @@ class PostgresScriptsIT {
                 ErrorCode.INVALID_REQUEST,
                 "which it has not created",
                 () -> start("SELECT answer(); " + statement));
+    }
+
+    @Test
+    void aQualifiedNameCannotDestroyAnythingEither() throws SQLException {
+        String home;
+        try (Connection connection = pool.getConnection()) {
+            home = connection.getSchema();
+        }
+
+        assertFails(
+                ErrorCode.INVALID_REQUEST,
+                "which it has not created",
+                () -> start("DROP TABLE IF EXISTS " + home + ".orders"));
     }
 
     @ParameterizedTest

@@ -228,6 +228,8 @@ class ProjectionContractIT {
         Accounts.execute(pool, drop);
         accounts.deposit("c", 3);
 
+        // A query waits for the rebuild, and does not fail.
+        assertThat(accounts.rows(model).keySet()).isSubsetOf("a", "b", "c", "d");
         until(() -> accounts.assertComplete(model));
         assertThat(client.groups().status(model.group()).parkedStreams()).isZero();
     }
