@@ -1,5 +1,6 @@
 package io.ridgeline.client.projection;
 
+import io.ridgeline.api.forms.ReservedNames;
 import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.FreshStartListener;
 import io.ridgeline.client.GroupStatus;
@@ -294,7 +295,9 @@ final class Supervisor implements Session.Listener, FreshStartListener {
         try (Stream<RecordedEvent> events =
                 (ordinal < 0 ? read : read.afterOrdinal(ordinal)).stream()) {
             // Groups get no other events of the system.
-            return events.filter(event -> event.isErasureNotice() || !event.type().startsWith("$"))
+            return events.filter(event ->
+                            event.isErasureNotice()
+                                    || !event.type().startsWith(ReservedNames.PREFIX))
                     .findFirst();
         }
     }

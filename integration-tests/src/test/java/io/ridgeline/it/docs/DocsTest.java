@@ -37,7 +37,8 @@ class DocsTest {
             Pattern.compile("(?<![\\w-]/|\\w)(docs/[\\w/-]+\\.md(?:#[\\w-]+)?)");
     private static final Pattern SECTION = Pattern.compile("\"([^\"]+)\" in (docs/[\\w/-]+\\.md)");
     private static final Pattern WITNESS =
-            Pattern.compile("`([A-Z][A-Za-z0-9]*(?:IT|Test|Contract|Properties|Simulation))`");
+            Pattern.compile(
+                    "`(?![A-Z]+`)([A-Z][A-Za-z0-9]*(?:IT|Test|Contract|Properties|Simulation))`");
 
     private static final Pattern CLASS = Pattern.compile("`([A-Z][a-z]+[A-Za-z0-9]*)`");
     private static final Pattern TYPE =
