@@ -1,13 +1,17 @@
 package io.ridgeline.quarkus.deployment;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.quarkus.arc.deployment.AdditionalBeanBuildItem;
 import io.quarkus.deployment.Capabilities;
 import io.quarkus.deployment.Capability;
 import io.quarkus.deployment.annotations.BuildProducer;
 import io.quarkus.deployment.annotations.BuildStep;
 import io.quarkus.deployment.builditem.ApplicationIndexBuildItem;
+import io.quarkus.deployment.builditem.GeneratedResourceBuildItem;
 import io.quarkus.deployment.builditem.nativeimage.ReflectiveClassBuildItem;
 import io.quarkus.deployment.builditem.nativeimage.ReflectiveHierarchyBuildItem;
+import java.util.StringJoiner;
 import org.jboss.jandex.ClassInfo;
 
 /// Prepares an application for typed events.
@@ -27,16 +31,25 @@ final class TypedEventsProcessor {
     void reflection(
             ApplicationIndexBuildItem application,
             BuildProducer<ReflectiveClassBuildItem> interfaces,
-            BuildProducer<ReflectiveHierarchyBuildItem> records) {
+            BuildProducer<ReflectiveHierarchyBuildItem> records,
+            BuildProducer<GeneratedResourceBuildItem> resources) {
+        StringJoiner permitted = new StringJoiner(",", "[", "]");
         for (ClassInfo type : application.getIndex().getKnownClasses()) {
             if (type.isSealed() && !type.isEnum()) {
                 interfaces.produce(
                         ReflectiveClassBuildItem.builder(type.name().toString()).build());
+                permitted.add(
+                        "{\"name\":\"%s\",\"allPermittedSubclasses\":true}".formatted(type.name()));
                 type.permittedSubclasses()
                         .forEach(name ->
                                 records.produce(
                                         ReflectiveHierarchyBuildItem.builder(name).build()));
             }
         }
+        // Quarkus has no build item for this, and the list of records would be empty without it.
+        resources.produce(
+                new GeneratedResourceBuildItem(
+                        "META-INF/native-image/io.ridgeline/ridgeline-quarkus/reflect-config.json",
+                        permitted.toString().getBytes(UTF_8)));
     }
 }

@@ -1,5 +1,6 @@
 package io.ridgeline.quarkus.deployment;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -174,6 +175,15 @@ class ProjectionsIT {
         client.erasures().erase(Erase.stream("book-1"));
         Projections.of(client).awaitErasures(PATIENCE);
         assertThat(models.of(HeavyBooks.class).<Long>read(sql -> Book.count())).isZero();
+    }
+
+    @Test
+    void aNativeExecutableCanListTheRecordsOfEvents() {
+        assertThat(
+                        ProjectionsIT.class.getResourceAsStream(
+                                "/META-INF/native-image/io.ridgeline/ridgeline-quarkus/reflect-config.json"))
+                .asString(UTF_8)
+                .contains(Event.class.getName() + "\",\"allPermittedSubclasses\":true");
     }
 
     /// MariaDB's limit for idle transactions is removed there, and must cover the commit.
