@@ -30,7 +30,7 @@ final class PostgresScript {
     /// Runs a script that sees only the version's schema. If it needs the types or functions of
     /// another one, it runs again with the whole search path.
     ///
-    /// @throws ProjectionException if it drops or truncates an object elsewhere on that path
+    /// @throws ProjectionException if it drops a relation, type or function elsewhere on that path
     static void run(Tables sql, String script) throws SQLException {
         Map<Long, String> foreign = new HashMap<>();
         sql.query(FOREIGN_OBJECTS, row -> foreign.put(row.getLong(1), row.getString(2)));
@@ -66,7 +66,7 @@ final class PostgresScript {
         if (!changed.isEmpty()) {
             throw new ProjectionException(
                     ErrorCode.INVALID_REQUEST,
-                    "its script would drop or alter %s, which it has not created; remove that statement, since the script begins in an empty schema"
+                    "its script would drop or alter %s, which it has not created, or remove a foreign key to it; leave out that statement, since the script begins in an empty schema"
                             .formatted(String.join(", ", changed)));
         }
     }

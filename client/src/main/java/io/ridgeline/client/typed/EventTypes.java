@@ -124,6 +124,11 @@ public final class EventTypes<E> {
                                 .formatted(other.record().getName(), type.getName(), found.name()));
             }
         } else if (Shape.isChoice(type)) {
+            if (type.getPermittedSubclasses().length == 0) {
+                throw new IllegalArgumentException(
+                        type.getName()
+                                + " has no records; in a native executable, give it allPermittedSubclasses in a reflect-config.json");
+            }
             for (Class<?> permitted : type.getPermittedSubclasses()) {
                 collect(permitted, byName);
             }

@@ -228,7 +228,7 @@ class ProjectionContractIT {
         Accounts.execute(pool, drop);
         accounts.deposit("c", 3);
 
-        // A query waits for the rebuild, and does not fail.
+        // The missing tables must not make a query fail.
         assertThat(accounts.rows(model).keySet()).isSubsetOf("a", "b", "c", "d");
         until(() -> accounts.assertComplete(model));
         assertThat(client.groups().status(model.group()).parkedStreams()).isZero();
