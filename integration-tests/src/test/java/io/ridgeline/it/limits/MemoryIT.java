@@ -30,11 +30,14 @@ import io.ridgeline.it.events.Requests;
 import io.ridgeline.it.process.Node;
 import io.ridgeline.it.process.Processes;
 import io.ridgeline.it.process.TestEnvironment;
-import io.ridgeline.it.wire.Http;
 import io.ridgeline.it.wire.KurrentDbCalls;
 import io.ridgeline.it.wire.RawGrpcCalls;
 import io.ridgeline.it.wire.RawHttp2Connection;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -308,6 +311,7 @@ class MemoryIT {
         assertThat(post(body(1_000, tags))).isEqualTo(201);
         assertThat(post(body(1, values))).isEqualTo(201);
         assertThat(simultaneously(30, _ -> post(text))).contains(201).isSubsetOf(201, 429, 503);
+        awaitNoCall();
     }
 
     private static byte[] body(int events, String event) {
@@ -316,13 +320,20 @@ class MemoryIT {
                 .getBytes(StandardCharsets.UTF_8);
     }
 
+    /// Closes its connection, which keeps memory for the body of a refused request until then.
     private static int post(byte[] body) {
-        return new Http(node.managementPort())
-                .given()
-                .contentType("application/json")
-                .body(body)
-                .post("/streams/posted")
-                .statusCode();
+        URI stream = URI.create("http://127.0.0.1:" + node.managementPort() + "/v1/streams/posted");
+        HttpRequest request =
+                HttpRequest.newBuilder(stream)
+                        .header("Content-Type", "application/json")
+                        .POST(HttpRequest.BodyPublishers.ofByteArray(body))
+                        .build();
+        try (HttpClient http =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+            return http.sendAsync(request, HttpResponse.BodyHandlers.discarding())
+                    .join()
+                    .statusCode();
+        }
     }
 
     private static <T> List<T> simultaneously(int count, IntFunction<T> call) {
