@@ -92,7 +92,7 @@ import org.jspecify.annotations.Nullable;
 /// | --- | --- |
 /// | applications | [#connect], [#builder], [#group], [#subscribe], [#close] |
 /// | plain events and frameworks | [#aggregates], [#key], [#append], [#appendAcross], [#appender()], [#read], [#history], [#get(UUID)], [#streams] |
-/// | operators | [#status], [#monitoring], [#groups], [#trim], [#retention], [#erasures], [#schemas], [#users], [#backups], [#operations] |
+/// | operators | [#status], [#monitoring], [#groups], [#trim], [#retention], [#timers], [#erasures], [#schemas], [#users], [#backups], [#operations] |
 ///
 /// ## Guarantees
 ///
@@ -470,6 +470,11 @@ public final class RidgelineClient implements AutoCloseable {
     /// {@return the rules by which old events are deleted}
     public Retention retention() {
         return new Retention(unaryCalls, nodes);
+    }
+
+    /// {@return the pending timers, and the commands of operators for them}
+    public Timers timers() {
+        return new Timers(unaryCalls);
     }
 
     /// {@return the means to destroy the content of events}

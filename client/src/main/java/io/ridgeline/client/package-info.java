@@ -41,6 +41,7 @@
 /// | --- | --- | --- |
 /// | repair, pause and reset consumer groups | [Groups] | [GroupStatus], [GroupChange], [ParkedStream], [ParkedSelection] |
 /// | delete old events | [Trim], [Retention] | [RetentionRule], [RetentionChange] |
+/// | list, cancel, fire and resume timers | [Timers] | [PendingTimer], [TimerListing] |
 /// | erase personal data | [Erasures] | [Erase], [EraseResult], [ErasureReceipt] |
 /// | register schemas | [Schemas] | [SchemaDefinition], [Compatibility] |
 /// | watch the cluster | [Monitoring] | [NodeStatus], [ClusterHealth], [Lineage] |

@@ -1,0 +1,89 @@
+package io.ridgeline.client;
+
+import io.ridgeline.api.v1.ListTimersRequest;
+import io.ridgeline.api.v1.ListTimersResponse;
+import io.ridgeline.client.internal.Utf8;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/// A selection of pending timers, from [Timers#list]. Immutable and thread-safe.
+///
+/// The timers come in no particular order. One that is set again during the listing can be missing
+/// or occur twice, unless the listing is [at an ordinal][#atOrdinal].
+public final class TimerListing {
+    private final Function<ListTimersRequest, ListTimersResponse> anyNode;
+    private final ListTimersRequest request;
+
+    /// A part of a listing.
+    ///
+    /// @param timers can be fewer than requested, or none, even if more pages follow
+    /// @param nextPageToken the token for the next page; empty on the last one
+    public record Page(List<PendingTimer> timers, String nextPageToken) {
+        /// Copies the list.
+        public Page {
+            timers = List.copyOf(timers);
+        }
+    }
+
+    TimerListing(
+            Function<ListTimersRequest, ListTimersResponse> anyNode, ListTimersRequest request) {
+        this.anyNode = anyNode;
+        this.request = request;
+    }
+
+    /// {@return only the timers of one stream}
+    ///
+    /// @param partitionKey empty if it is the stream
+    /// @throws IllegalArgumentException if the stream is empty
+    public TimerListing ofStream(String stream, String partitionKey) {
+        if (stream.isEmpty()) {
+            throw new IllegalArgumentException("the name of the stream is empty");
+        }
+        return with(
+                request.toBuilder()
+                        .setStream(Utf8.checked(stream))
+                        .setPartitionKey(Utf8.checked(partitionKey)));
+    }
+
+    /// {@return only the timers whose due time has passed}
+    public TimerListing onlyDue() {
+        return with(request.toBuilder().setOnlyDue(true));
+    }
+
+    /// {@return the timers that were pending just after the event with an
+    /// [ordinal][RecordedEvent#ordinal]} A copy of the events up to there has each timer either as
+    /// pending or as fired. Timers that were erased or deleted since are left out.
+    public TimerListing atOrdinal(long ordinal) {
+        return with(request.toBuilder().setAtOrdinal(ordinal));
+    }
+
+    private TimerListing with(ListTimersRequest.Builder changed) {
+        return new TimerListing(anyNode, changed.build());
+    }
+
+    /// {@return the timers} This fetches the first page, and the stream fetches the others as it is
+    /// consumed. Both block, and throw [RidgelineException].
+    public Stream<PendingTimer> stream() {
+        return Stream.iterate(
+                        page("", 0),
+                        page -> !page.timers().isEmpty() || !page.nextPageToken().isEmpty(),
+                        page ->
+                                page.nextPageToken().isEmpty()
+                                        ? new Page(List.of(), "")
+                                        : page(page.nextPageToken(), 0))
+                .flatMap(page -> page.timers().stream());
+    }
+
+    /// {@return one page} Blocks, and throws [RidgelineException].
+    ///
+    /// @param token empty for the first page
+    /// @param limit the most timers: up to 1,000, which is also the meaning of 0
+    public Page page(String token, int limit) {
+        ListTimersResponse page =
+                anyNode.apply(request.toBuilder().setPageToken(token).setLimit(limit).build());
+        return new Page(
+                page.getTimersList().stream().map(PendingTimer::of).toList(),
+                page.getNextPageToken());
+    }
+}
