@@ -20,6 +20,7 @@ import io.ridgeline.client.internal.Traces;
 import io.ridgeline.client.internal.Utf8;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,7 +30,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/// A transaction to append: either all of its events take effect, or none.
+/// A transaction to append: either all of its events and timers take effect, or none.
 ///
 /// ```java
 /// client.append("orders-42").expect(Expect.version(3)).event("OrderPaid", json).send();
@@ -49,6 +50,7 @@ public final class Append {
     private final List<byte[]> streamOfEvent = new ArrayList<>(1);
     private final Map<String, Expect> conditions = new LinkedHashMap<>(2);
     private final List<QueryCondition> queries = new ArrayList<>();
+    private final List<StreamTimer> timers = new ArrayList<>();
     private final String firstStream;
     private final byte[] firstStreamBytes;
     private String stream;
@@ -68,6 +70,9 @@ public final class Append {
     private long skippedEvents;
     private io.ridgeline.api.v1.@Nullable Trim trim;
 
+    /// @param spareId its id if it has none, and the transaction has no events
+    private record StreamTimer(String stream, TimerChange change, UUID spareId) {}
+
     Append(RidgelineClient client, String stream) {
         this.client = client;
         this.stream = stream;
@@ -86,7 +91,7 @@ public final class Append {
         return this;
     }
 
-    /// Switches to another stream for the conditions and events that follow. Needs a
+    /// Switches to another stream for the conditions, events and timers that follow. Needs a
     /// [#partitionKey].
     ///
     /// @param other the stream
@@ -170,6 +175,36 @@ public final class Append {
         return this;
     }
 
+    /// Sets a timer of the current stream, like [TimerChange#at].
+    ///
+    /// @param type the type of the event that it appends
+    public Append timer(String name, Instant dueAt, String type) {
+        return timer(TimerChange.at(name, dueAt, type));
+    }
+
+    /// Sets a timer of the current stream, like [TimerChange#after].
+    ///
+    /// @param type the type of the event that it appends
+    public Append timer(String name, Duration delay, String type) {
+        return timer(TimerChange.after(name, delay, type));
+    }
+
+    /// Cancels a timer of the current stream. That also succeeds if there is none.
+    public Append cancelTimer(String name) {
+        return timer(TimerChange.cancel(name));
+    }
+
+    /// Sets or cancels a timer of the current stream, which leaves its version alone. The
+    /// transaction needs no events, unless it is a part of an [AppendAcross]. Before all nodes know
+    /// timers, it fails with [ErrorCode#UPGRADE_REQUIRED].
+    ///
+    /// @param change at most one for each timer
+    public Append timer(TimerChange change) {
+        timers.add(new StreamTimer(stream, change, EventIds.next()));
+        severalStreams |= !stream.equals(firstStream);
+        return this;
+    }
+
     /// Places the events after one that another client has written or read, in the [cluster
     /// order][Read#ordered]. The events that this client has written or read need no such call. Of
     /// several calls, the highest ordinal counts.
@@ -218,8 +253,8 @@ public final class Append {
     /// @throws QueryConflictException if an event matches a query
     /// @throws IndeterminateException if the outcome is unknown: send the same object again
     /// @throws RidgelineException if it failed for another reason
-    /// @throws IllegalStateException if there are no events, if several streams have no partition
-    ///   key, or in a callback on the client's own thread, which must not block
+    /// @throws IllegalStateException if there are no events or timers, if several streams have no
+    ///   partition key, or in a callback on the client's own thread, which must not block
     public AppendResult send() {
         SentAppend sent = new SentAppend(this, encode(client.timeout()), client.timeout());
         try {
@@ -240,8 +275,8 @@ public final class Append {
     ///
     /// @return completes on the client's own thread, so dependent actions must not block, or must
     ///   use the `…Async` methods; fails with a [RidgelineException]
-    /// @throws IllegalStateException if there are no events, or if several streams have no
-    ///   partition key
+    /// @throws IllegalStateException if there are no events or timers, or if several streams have
+    ///   no partition key
     public CompletableFuture<AppendResult> sendAsync() {
         SentAppend sent = new SentAppend(this, encode(client.timeout()), client.timeout());
         client.appends().offer(sent);
@@ -261,6 +296,10 @@ public final class Append {
     /// {@return the partition key}
     public String partitionKey() {
         return partitionKey == null ? firstStream : partitionKey;
+    }
+
+    boolean hasOnlyTimers() {
+        return events.isEmpty() && !timers.isEmpty();
     }
 
     RidgelineClient client() {
@@ -293,8 +332,8 @@ public final class Append {
 
     /// {@return the transaction in protobuf's wire format}
     EncodedAppend encode(Duration defaultTimeout) {
-        if (events.isEmpty() && trim == null) {
-            throw new IllegalStateException("a transaction needs an event");
+        if (events.isEmpty() && timers.isEmpty() && trim == null) {
+            throw new IllegalStateException("a transaction needs an event or a timer");
         }
         if (partitionKey == null && severalStreams) {
             throw new IllegalStateException(
@@ -326,7 +365,7 @@ public final class Append {
 
     /// {@return the transaction as a part of one over several keys, which may have only conditions}
     AppendRequest toPart() {
-        if (events.isEmpty()) {
+        if (events.isEmpty() && timers.isEmpty()) {
             return withoutEvents(client.timeout()).toBuilder()
                     .setPartitionKey(partitionKey())
                     .build();
@@ -358,6 +397,9 @@ public final class Append {
             }
         });
         queries.forEach(query -> request.addConditionsBuilder().setNoMatch(query));
+        if (!timers.isEmpty()) {
+            addTimers(request);
+        }
         if (trim != null) {
             request.setTrim(trim);
         }
@@ -367,6 +409,20 @@ public final class Append {
                     .setSkippedEvents(skippedEvents);
         }
         return request.build();
+    }
+
+    private void addTimers(AppendRequest.Builder request) {
+        request.addConditionsBuilder()
+                .setTimersSupported(AppendCondition.TimersSupported.getDefaultInstance());
+        for (StreamTimer timer : timers) {
+            TimerChange change = timer.change;
+            boolean needsId = events.isEmpty() && change.id().isEmpty();
+            request.addTimers(
+                    (needsId ? change.withId(timer.spareId) : change).toMessage(timer.stream));
+        }
+        if (events.isEmpty() && traceparent.isEmpty() && client.correlates()) {
+            request.setTraceparent(Traces.current());
+        }
     }
 
     static StreamCondition condition(String name, Expect expect) {

@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 /// ```
 ///
 /// It takes several times as long as an ordinary append, and locks its keys meanwhile. It is safe
-/// to send the same object again: it takes effect once. Thread-safe.
+/// to send the same object again: it takes effect once. A part can have timers only beside events.
+/// Thread-safe.
 public final class AppendAcross {
     private final FeedFactory feeds;
     private final List<Append> parts;
@@ -49,6 +50,13 @@ public final class AppendAcross {
     }
 
     AppendAcross(FeedFactory feeds, List<Append> parts) {
+        for (Append part : parts) {
+            if (part.hasOnlyTimers()) {
+                throw new IllegalArgumentException(
+                        "the part for key %s has only timers; in a transaction over several keys, they need an event beside them"
+                                .formatted(part.partitionKey()));
+            }
+        }
         this.feeds = feeds;
         this.parts = List.copyOf(parts);
         this.request =

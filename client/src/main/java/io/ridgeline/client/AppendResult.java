@@ -13,7 +13,8 @@ import java.util.TreeMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/// The result of a successful append, which is on stable storage on a quorum of replicas.
+/// The result of a successful append, which is on stable storage on a quorum of replicas. If it had
+/// only timers, its sequences and ordinal are those of records that no read returns.
 public final class AppendResult {
     private final Append append;
     private final byte[] message;
@@ -75,7 +76,7 @@ public final class AppendResult {
     }
 
     /// {@return the versions of the events in each stream, in the order in which the streams first
-    /// appear}
+    /// appear} It is empty if the append had only timers.
     public List<StreamVersions> streams() {
         return response().getStreamsList().stream()
                 .map(it ->
@@ -85,8 +86,13 @@ public final class AppendResult {
     }
 
     /// {@return the version of the last event in its stream}
+    ///
+    /// @throws IllegalStateException if the append had only timers
     public long lastVersion() {
         AppendResponse response = response();
+        if (response.getStreamsCount() == 0) {
+            throw new IllegalStateException("an append with only timers has no version");
+        }
         return response.getStreams(response.getStreamsCount() - 1).getLastVersion();
     }
 

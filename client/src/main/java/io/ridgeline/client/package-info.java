@@ -25,7 +25,7 @@
 /// | task | start at | also uses |
 /// | --- | --- | --- |
 /// | run commands on plain JSON or bytes | [Aggregates], [Decisions] | [CommandResult], [DecisionResult], [SnapshotCodec] |
-/// | append one transaction | [Append] | [EventData], [Expect], [EventIds], [EventKey], [StreamVersions] |
+/// | append one transaction | [Append] | [EventData], [TimerChange], [Expect], [EventIds], [EventKey], [StreamVersions] |
 /// | append to several partition keys at once | [AppendAcross] | [TransactionTag], [WholeTransactions] |
 /// | import many events | [Appender] |  |
 /// | read and list streams | [Read] | [EventIterator], [StreamHistory], [StreamRange], [StreamPage] |

@@ -7,6 +7,7 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.protobuf.StatusProto;
 import io.ridgeline.api.forms.ErrorKinds;
+import io.ridgeline.api.v1.AppendCondition;
 import io.ridgeline.api.v1.Error;
 import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.Outcome;
@@ -41,6 +42,10 @@ public record Failure(
     private static final String STOPPED_EXECUTOR =
             "java.lang.IndexOutOfBoundsException - Index 0 out of bounds for length 0";
 
+    /// The end of the text with which a node refuses the condition of a request with timers.
+    private static final String TIMERS_UNKNOWN =
+            "does not know kind " + AppendCondition.TIMERS_SUPPORTED_FIELD_NUMBER;
+
     /// Copies the details.
     public Failure {
         details = Map.copyOf(details);
@@ -52,8 +57,7 @@ public record Failure(
 
     public static Failure of(Error error) {
         ErrorCode code = codeNamed(error.getCode().name());
-        return new Failure(
-                code, outcomeOfAttempt(code), error.getMessage(), error.getMetadataMap());
+        return of(code, false, error.getMessage(), error.getMetadataMap());
     }
 
     /// Returns the failure of a call.
@@ -111,6 +115,12 @@ public record Failure(
 
     private static Failure of(
             ErrorCode code, boolean sent, String message, Map<String, String> details) {
+        if (code == ErrorCode.INVALID_REQUEST && message.endsWith(TIMERS_UNKNOWN)) {
+            return of(
+                    ErrorCode.UPGRADE_REQUIRED,
+                    Outcome.NOTHING_HAPPENED,
+                    "the node runs a release without timers; upgrade all nodes, and run 'ridgeline upgrade finish'");
+        }
         Outcome outcome =
                 code == ErrorCode.UNAVAILABLE && sent ? Outcome.UNKNOWN : outcomeOfAttempt(code);
         return new Failure(code, outcome, message, details);
