@@ -49,9 +49,12 @@ public final class Protocol {
     /// The first log version whose nodes all tell clients the number of a stream's skipped events.
     public static final int SKIP_COUNTS = 7;
 
+    /// The first log version with timers, which older nodes neither hide nor fire.
+    public static final int TIMERS = 8;
+
     /// The supported versions. A release that raises the highest one keeps the one before, so that
     /// nodes can be upgraded one after the other.
-    public static final ProtocolVersions VERSIONS = new ProtocolVersions(1, 7);
+    public static final ProtocolVersions VERSIONS = new ProtocolVersions(1, 8);
 
     private Protocol() {}
 }

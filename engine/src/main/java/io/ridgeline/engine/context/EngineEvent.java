@@ -177,6 +177,9 @@ public sealed interface EngineEvent {
     /// A repeated append got the result of the first one.
     record DuplicateAnswered(PartitionId partition, long firstSequence) implements EngineEvent {}
 
+    /// The coordinator has ordered a transaction that sets a timer.
+    record TimerSet(PartitionId partition, long lastSequence) implements EngineEvent {}
+
     /// A node is alive again, or silent.
     record PeerChanged(NodeId node, boolean alive) implements EngineEvent {
         @Override

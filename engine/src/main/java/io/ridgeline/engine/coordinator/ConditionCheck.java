@@ -13,6 +13,7 @@ import io.ridgeline.engine.request.MetadataStreams;
 import io.ridgeline.engine.request.PartitionPosition;
 import io.ridgeline.engine.request.QueryCondition;
 import io.ridgeline.engine.request.StreamCondition;
+import io.ridgeline.engine.request.TimerStreams;
 import io.ridgeline.engine.state.Fork;
 import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.StreamKey;
@@ -99,6 +100,21 @@ final class ConditionCheck {
             }
             if (log.ancestry().isDeleted(stream)) {
                 return new AppendResult.StreamDeleted(context.partition(), stream);
+            }
+        }
+        return TimerStreams.isIn(transaction) ? checkTombstonesOfTimers(transaction) : null;
+    }
+
+    /// A deleted stream gets no timer, but a cancellation succeeds (J6).
+    private @Nullable AppendResult checkTombstonesOfTimers(Transaction transaction) {
+        for (Events event = transaction.events(); event.next(); ) {
+            if (event.type().equals(TimerStreams.SET)) {
+                StreamKey subject =
+                        new StreamKey(
+                                transaction.partitionKey(), TimerStreams.subjectOf(event.stream()));
+                if (log.ancestry().isDeleted(subject)) {
+                    return new AppendResult.StreamDeleted(context.partition(), subject);
+                }
             }
         }
         return null;

@@ -12,6 +12,7 @@ import io.ridgeline.engine.request.ExecuteTransaction;
 import io.ridgeline.engine.request.MetadataStreams;
 import io.ridgeline.engine.request.SnapshotStreams;
 import io.ridgeline.engine.request.SystemNames;
+import io.ridgeline.engine.request.TimerStreams;
 import io.ridgeline.engine.retention.MetadataLimits;
 import io.ridgeline.engine.settings.Limits;
 import io.ridgeline.spi.event.Erasure;
@@ -269,7 +270,9 @@ public final class Sequencer {
     /// use the space that events must leave free (K7).
     private long bytesFree(Transaction transaction) {
         String stream = transaction.streams().getFirst().stream();
-        return !(SystemNames.isClientStream(stream) || SnapshotStreams.isIn(transaction))
+        return !(SystemNames.isClientStream(stream)
+                                || SnapshotStreams.isIn(transaction)
+                                || TimerStreams.hasOnlyChanges(transaction))
                         || (MetadataStreams.isMetadata(stream) && enforcesLimits(transaction))
                 ? context.clientBytesFree()
                 : appendBytesFree();
@@ -320,6 +323,10 @@ public final class Sequencer {
         }
         queue.add(request, position.index());
         replication.add(entry);
+        if (TimerStreams.isIn(transaction) && transaction.types().contains(TimerStreams.SET)) {
+            context.record(
+                    new EngineEvent.TimerSet(context.partition(), transaction.lastSequence()));
+        }
         context.wakeBy(request.deadlineNanos());
         context.touch();
     }

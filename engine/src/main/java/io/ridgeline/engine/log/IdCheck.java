@@ -4,6 +4,7 @@ import io.ridgeline.engine.request.AppendResult.Appended;
 import io.ridgeline.engine.request.AppendResult.EventIdConflict;
 import io.ridgeline.engine.request.AppendResult.EventIdConflict.Reason;
 import io.ridgeline.engine.request.StreamVersions;
+import io.ridgeline.engine.request.TimerStreams;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.Ordinals;
@@ -131,7 +132,7 @@ public final class IdCheck {
             while (theirs.place() < found.place() && theirs.next()) {
                 // Moves to the event. Places only rise within an entry, as checked above.
             }
-            if (!mine.sameContent(theirs)) {
+            if (!TimerStreams.isRepeat(mine, theirs)) {
                 return conflict(mine.id(), Reason.OTHER_CONTENT);
             }
             sequence = expected;

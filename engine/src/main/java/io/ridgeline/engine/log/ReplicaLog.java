@@ -8,6 +8,7 @@ import io.ridgeline.engine.query.HiddenEvents;
 import io.ridgeline.engine.request.ReadIndexResult;
 import io.ridgeline.engine.request.SnapshotStreams;
 import io.ridgeline.engine.request.SystemNames;
+import io.ridgeline.engine.request.TimerStreams;
 import io.ridgeline.engine.state.Placement;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.StreamKey;
@@ -223,7 +224,8 @@ public final class ReplicaLog {
         if (entry.kind() == EntryKind.TRANSACTION
                 && context.replicatedBytesFree() < entry.lengthBytes()
                 && (!SystemNames.isReserved(entry.transaction().streams().getFirst().stream())
-                        || SnapshotStreams.isIn(entry.transaction()))) {
+                        || SnapshotStreams.isIn(entry.transaction())
+                        || TimerStreams.hasOnlyChanges(entry.transaction()))) {
             throw new StorageException(
                     StorageException.Kind.FULL, "the remaining disk space is kept for deleting");
         }

@@ -1,5 +1,6 @@
 package io.ridgeline.engine.query;
 
+import io.ridgeline.engine.request.TimerStreams;
 import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.storage.Entry;
@@ -99,9 +100,11 @@ public final class QueryCursor {
         position = page.isLast() ? lastSequence : page.lastSequence();
     }
 
-    /// The index of the storage is only a hint; the entry decides (D4).
+    /// The index of the storage is only a hint; the entry decides (D4). The record of a timer has
+    /// the tags of an event that does not exist yet (J8).
     private boolean matches(Transaction transaction, Events event) {
         return transaction.partitionKey().equals(search.partitionKey())
-                && search.query().matches(event);
+                && search.query().matches(event)
+                && !TimerStreams.contains(event.stream());
     }
 }

@@ -105,6 +105,9 @@ public final class ExecuteTransaction {
 
     /// {@return the protocol version that a node needs to understand the request}
     public int neededVersion() {
+        if (TimerStreams.isIn(transaction)) {
+            return Protocol.TIMERS;
+        }
         if (SnapshotStreams.isIn(transaction)) {
             return Protocol.SNAPSHOTS;
         }
@@ -130,7 +133,9 @@ public final class ExecuteTransaction {
 
     /// {@return whether all replicas must understand the request, and not only the coordinator}
     public boolean needsLogVersion() {
-        return transaction.isTrim() || SnapshotStreams.isIn(transaction);
+        return transaction.isTrim()
+                || SnapshotStreams.isIn(transaction)
+                || TimerStreams.isIn(transaction);
     }
 
     private boolean needsTombstones() {

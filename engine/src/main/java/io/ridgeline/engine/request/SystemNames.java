@@ -7,6 +7,7 @@ package io.ridgeline.engine.request;
 /// | application event | not reserved | not reserved | clients | readers and groups |
 /// | [metadata][MetadataStreams] | `$$NAME` | `$metadata` | clients | readers |
 /// | [snapshot][SnapshotStreams] | `$snapshot/NAME` | `$snapshot` | clients | readers of that stream |
+/// | [record of a timer][TimerStreams] | `$timer/NAME/TIMER` | `$timer…` | clients and nodes | nodes |
 /// | placeholder | that of the hidden event | `$skipped` | nobody | readers |
 /// | notice of an erasure | `$erased/NAME` | `$erasure` | nodes | those that ask for it |
 /// | trims, and the records of nodes | reserved | reserved | nodes | nodes |
@@ -23,10 +24,13 @@ public final class SystemNames {
         return isReserved(type);
     }
 
-    /// {@return the stream that some metadata or snapshots belong to; any other name as it is} It
-    /// gives them their default partition key and their access rights.
+    /// {@return the stream that some metadata, snapshots or timers belong to; any other name as it
+    /// is} It gives them their default partition key and their access rights.
     public static String subjectOf(String stream) {
-        return MetadataStreams.subjectOf(SnapshotStreams.subjectOf(stream));
+        return isReserved(stream)
+                ? MetadataStreams.subjectOf(
+                        SnapshotStreams.subjectOf(TimerStreams.subjectOf(stream)))
+                : stream;
     }
 
     /// {@return whether clients append their own events to a stream} That includes the metadata of

@@ -4,9 +4,9 @@ import java.util.List;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/// The time by which events age (K1). It follows the wall clocks of a majority, until these jump
-/// ahead. From then on it counts running time, until they are corrected or an operator confirms
-/// them. Not thread-safe.
+/// The time by which events age (K1) and timers fire (J2). It follows the wall clocks of a
+/// majority, until these jump ahead. From then on it counts running time, until they are corrected
+/// or an operator confirms them. Not thread-safe.
 ///
 /// All times are in microseconds.
 public final class RetentionClock {
@@ -16,6 +16,9 @@ public final class RetentionClock {
     /// The longest downtime that a node believes. Its peers are no proof, since all of them may
     /// have started with the same wrong time.
     public static final long DOWNTIME_MICROS_MAX = 86_400_000_000L;
+
+    /// The clocks of other nodes seem to be behind, by the time that their heartbeats take.
+    private static final long HEARTBEAT_LAG_MICROS_MAX = 5_000_000;
 
     /// The state that outlasts a restart.
     ///
@@ -89,6 +92,22 @@ public final class RetentionClock {
         }
         long excess = step - (running - readAt);
         return Math.abs(excess) > TOLERANCE_MICROS ? excess : 0;
+    }
+
+    /// {@return the time at which the delay of a timer begins; empty if no majority agrees} It is
+    /// the earliest one that a majority has not passed, so a clock that is behind shortens no
+    /// delay.
+    ///
+    /// @param walls the known wall clocks of the nodes, of which this node's is the last
+    public static OptionalLong delayStart(List<Long> walls, int nodes) {
+        OptionalLong negated = agreed(walls.stream().map(wall -> -wall).toList(), nodes / 2 + 1);
+        if (negated.isEmpty()) {
+            return negated;
+        }
+        long bound = -negated.getAsLong();
+        long own = walls.getLast();
+        return OptionalLong.of(
+                own - bound > HEARTBEAT_LAG_MICROS_MAX ? bound : Math.max(own, bound));
     }
 
     /// {@return the latest time that a majority of similar clocks has reached}

@@ -1,6 +1,7 @@
 package io.ridgeline.engine.transaction;
 
 import io.ridgeline.engine.request.AppendCondition;
+import io.ridgeline.engine.request.TimerStreams;
 import io.ridgeline.engine.request.TransactionAttempt;
 import io.ridgeline.engine.request.TransactionStep;
 import io.ridgeline.spi.codec.ByteWriter;
@@ -70,15 +71,17 @@ public final class MultiKeyTransaction {
     }
 
     /// {@return a hash of the keys and event ids, the number of parts with events, and the number
-    /// of events} A retry has the same id, so that its events equal the stored ones.
+    /// of events that readers see} A retry has the same id, so that its events equal the stored
+    /// ones.
     private static String idOf(List<Part> withEvents) {
         ByteWriter out = new ByteWriter(256);
         int count = 0;
         for (Part part : withEvents) {
             out.string(part.key());
             out.varint(part.events.eventCount());
-            for (Events event = part.events.events(); event.next(); count++) {
+            for (Events event = part.events.events(); event.next(); ) {
                 out.uuid(event.id());
+                count += TimerStreams.contains(event.stream()) ? 0 : 1;
             }
         }
         return UUID.nameUUIDFromBytes(Arrays.copyOf(out.bytes(), out.position()))
@@ -93,9 +96,11 @@ public final class MultiKeyTransaction {
         for (Events event = transaction.events(); event.next(); ) {
             events.add(
                     event.withTags(
-                            Stream.concat(event.tags().stream(), Stream.of(tag))
-                                    .sorted()
-                                    .toList()));
+                            TimerStreams.contains(event.stream())
+                                    ? event.tags()
+                                    : Stream.concat(event.tags().stream(), Stream.of(tag))
+                                            .sorted()
+                                            .toList()));
         }
         return Transaction.of(transaction.partitionKey(), events);
     }

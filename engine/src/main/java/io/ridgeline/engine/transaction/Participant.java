@@ -7,6 +7,7 @@ import io.ridgeline.engine.log.ReplicaLog;
 import io.ridgeline.engine.request.AppendResult;
 import io.ridgeline.engine.request.ExecuteTransaction;
 import io.ridgeline.engine.request.KeyLock;
+import io.ridgeline.engine.request.TimerStreams;
 import io.ridgeline.engine.request.TransactionAttempt;
 import io.ridgeline.engine.request.TransactionStep;
 import io.ridgeline.spi.event.Transaction;
@@ -111,7 +112,8 @@ public final class Participant {
                 find(request)
                         .filter(entry ->
                                 attempt.isCommitRecord(entry)
-                                        || entry.transaction().sameContent(request.transaction()))
+                                        || TimerStreams.isRepeat(
+                                                request.transaction(), entry.transaction()))
                         .orElse(null);
         if (commitRecord != null) {
             answerAppended(request, commitRecord);

@@ -6,6 +6,7 @@ import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.engine.request.AppendCondition;
 import io.ridgeline.engine.request.QueryCondition;
 import io.ridgeline.engine.request.StreamCondition;
+import io.ridgeline.engine.request.TimerStreams;
 import io.ridgeline.runtime.config.Exemption;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
@@ -230,7 +231,7 @@ public final class CallAccess {
         for (StreamKey stream :
                 isTrim ? List.of(Trim.of(transaction).stream()) : transaction.streams()) {
             if (!user.mayAccess(stream.stream())) {
-                return refuse(stream.stream());
+                return refuse(TimerStreams.subjectOf(stream.stream()));
             }
         }
         for (AppendCondition condition : conditions) {
@@ -259,7 +260,7 @@ public final class CallAccess {
         }
         Events events = transaction.events();
         while (events.next()) {
-            if (events.tagCount() > 0) {
+            if (events.tagCount() > 0 && !TimerStreams.writersTags(events).isEmpty()) {
                 return refuseKey("append events with tags", key);
             }
         }

@@ -3,6 +3,8 @@ package io.ridgeline.runtime.access;
 import io.ridgeline.api.forms.ReservedNames;
 import io.ridgeline.engine.request.SnapshotStreams;
 import io.ridgeline.engine.request.SystemNames;
+import io.ridgeline.engine.request.TimerStreams;
+import io.ridgeline.engine.timer.ProgressRecords;
 import java.util.Set;
 
 /// The streams that nodes keep for themselves in the partitions of clients. Clients can neither
@@ -26,6 +28,9 @@ public final class InternalStreams {
     /// The stream with the ids of erasures, and its partition key.
     public static final String ERASURE_REQUESTS = "$erasure-requests";
 
+    /// The stream that records when operators have resumed timers, and its partition key.
+    public static final String TIMERS = "$timers";
+
     /// The partition key of the streams with marks of ranks.
     public static final String RANKS = "$ranks";
 
@@ -40,6 +45,8 @@ public final class InternalStreams {
                     RETENTION,
                     RETENTION_PROGRESS,
                     ERASURE_REQUESTS,
+                    TIMERS,
+                    ProgressRecords.STREAM,
                     RANKS);
 
     private InternalStreams() {}
@@ -47,7 +54,9 @@ public final class InternalStreams {
     /// {@return whether a stream is one of these}
     public static boolean contains(String stream) {
         return SystemNames.isReserved(stream)
-                && (NAMES.contains(stream) || stream.startsWith(RANKS_PREFIX));
+                && (NAMES.contains(stream)
+                        || stream.startsWith(RANKS_PREFIX)
+                        || TimerStreams.contains(stream));
     }
 
     /// {@return whether lists of streams and exports leave a stream out}

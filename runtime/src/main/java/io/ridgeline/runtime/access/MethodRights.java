@@ -7,6 +7,7 @@ import io.ridgeline.api.v1.ErasureGrpc;
 import io.ridgeline.api.v1.EventStoreGrpc;
 import io.ridgeline.api.v1.RetentionGrpc;
 import io.ridgeline.api.v1.SchemaRegistryGrpc;
+import io.ridgeline.api.v1.TimersGrpc;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -32,6 +33,7 @@ final class MethodRights {
                     SchemaRegistryGrpc.getListSchemasMethod(),
                     RetentionGrpc.getListRetentionRulesMethod(),
                     ErasureGrpc.getGetErasureReceiptMethod(),
+                    TimersGrpc.getListTimersMethod(),
                     ConsumerGroupsGrpc.getCreateGroupMethod(),
                     ConsumerGroupsGrpc.getListGroupsMethod(),
                     ConsumerGroupsGrpc.getGetGroupMethod(),
@@ -51,7 +53,9 @@ final class MethodRights {
                 switch (String.valueOf(method.getServiceName())) {
                     case EventStoreGrpc.SERVICE_NAME ->
                             WRITES.contains(name) ? Permission.WRITE : Permission.READ;
-                    case AdminGrpc.SERVICE_NAME, SchemaRegistryGrpc.SERVICE_NAME ->
+                    case AdminGrpc.SERVICE_NAME,
+                            SchemaRegistryGrpc.SERVICE_NAME,
+                            TimersGrpc.SERVICE_NAME ->
                             Permission.OPERATE;
                     case ConsumerGroupsGrpc.SERVICE_NAME ->
                             name.equals(ConsumerGroupsGrpc.getConsumeMethod().getFullMethodName())

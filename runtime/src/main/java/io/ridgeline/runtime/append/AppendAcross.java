@@ -12,6 +12,7 @@ import io.ridgeline.runtime.append.message.ParsedAppend;
 import io.ridgeline.runtime.context.NodeContext;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.trace.TraceHeaders;
 import io.ridgeline.runtime.wire.EncodedMessage;
 import io.ridgeline.runtime.wire.ProtoOutput;
 import io.ridgeline.spi.event.Transaction;
@@ -39,7 +40,9 @@ record AppendAcross(
         try {
             request =
                     AppendRequestParser.parseParts(
-                            message, dependencies.limits(), dependencies.clock().micros());
+                            message,
+                            dependencies.limits(),
+                            dependencies.arrival(TraceHeaders.NONE));
         } catch (MalformedProtoException e) {
             throw RefusedException.invalid(
                     "message", "is not an AppendAcrossRequest: " + e.getMessage());

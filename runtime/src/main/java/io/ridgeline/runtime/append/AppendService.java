@@ -56,7 +56,8 @@ public final class AppendService {
                         check,
                         new AppendRouter(context, remoteNodes, admission),
                         context.addresses(),
-                        context.wallClock());
+                        context.wallClock(),
+                        context.time().clock()::agreedMicros);
     }
 
     /// Checks an `AppendRequest`, and passes it to its shard.
@@ -75,10 +76,7 @@ public final class AppendService {
             parsed =
                     List.of(
                             AppendRequestParser.parseRequest(
-                                            message,
-                                            dependencies.limits(),
-                                            dependencies.clock().micros())
-                                    .inTrace(trace));
+                                    message, dependencies.limits(), dependencies.arrival(trace)));
         } catch (MalformedProtoException e) {
             throw RefusedException.invalid("message", "is not an AppendRequest: " + e.getMessage());
         }
@@ -142,10 +140,7 @@ public final class AppendService {
             byte[] message, CallAccess caller, long deadlineNanos, TraceHeaders trace) {
         return dependencies
                 .check()
-                .checkIfNeeded(
-                        dependencies.parseList(message, "AppendInOrderRequest").stream()
-                                .map(append -> append.inTrace(trace))
-                                .toList())
+                .checkIfNeeded(dependencies.parseList(message, "AppendInOrderRequest", trace))
                 .thenCompose(checked ->
                         dependencies.router().submitInOrder(checked, caller, deadlineNanos))
                 .thenApply(this::responseInOrder);
@@ -189,7 +184,7 @@ public final class AppendService {
     public ParsedAppend parse(byte[] message, CallAccess caller) {
         ParsedAppend append =
                 AppendRequestParser.parseRequest(
-                        message, dependencies.limits(), dependencies.clock().micros());
+                        message, dependencies.limits(), dependencies.arrival(TraceHeaders.NONE));
         Refusal refusal =
                 append.transaction() == null
                         ? append.refusal()

@@ -15,6 +15,7 @@ import io.ridgeline.runtime.call.UnreadResponses;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
+import io.ridgeline.runtime.trace.TraceHeaders;
 import io.ridgeline.runtime.wire.EncodedMessage;
 import io.ridgeline.runtime.wire.ProtoOutput;
 import java.util.LinkedHashSet;
@@ -93,7 +94,7 @@ final class AppendStreamCall extends ServerCall.Listener<byte[]> {
         }
         List<ParsedAppend> parsed;
         try {
-            parsed = dependencies.parseList(message, "AppendStreamRequest");
+            parsed = dependencies.parseList(message, "AppendStreamRequest", TraceHeaders.NONE);
         } catch (RefusedException e) {
             endWith(e.refusal());
             return;

@@ -69,10 +69,11 @@ public final class ErasureService {
     /// Answers `Erase`.
     public CompletableFuture<EraseResponse> erase(EraseRequest request, CallAccess caller) {
         Selector selector = Selector.of(request, caller);
+        Selector timers = Selector.ofTimers(request, caller);
         Tally tally = new Tally(CallDeadlines.halfway(WORK_TIME_MAX));
         return calls.run(() -> {
             try {
-                return erase(request, selector, tally);
+                return erase(request, selector, timers, tally);
             } catch (RefusedException e) {
                 throw tally.mayHaveEffect()
                         ? RefusedException.of(
@@ -84,17 +85,34 @@ public final class ErasureService {
         });
     }
 
-    private EraseResponse erase(EraseRequest request, Selector selector, Tally tally) {
-        List<LogView> logs = views.take();
+    private EraseResponse erase(
+            EraseRequest request, Selector selector, Selector timers, Tally tally) {
+        List<LogView> logs = withoutPendingTimers(request, timers, tally);
         RequestCut cut = Require.readable(() -> RequestCut.of(request, logs, context));
         if (!request.getDryRun()) {
             erasePreparedCopies(tally);
         }
-        new EraseCall(request, logs, cut, tally, erasers(tally::onEffect)).run(selector);
+        EraseCall call = new EraseCall(request, logs, cut, tally, erasers(tally::onEffect));
+        call.run(timers);
+        call.run(selector);
         if (!request.getDryRun() && !tally.hasMore()) {
             List<LogView> _ = withoutDerivedEvents(views.take());
         }
         return tally.toResponse();
+    }
+
+    /// {@return views of all logs, after cancelling the timers that the request covers}
+    private List<LogView> withoutPendingTimers(EraseRequest request, Selector timers, Tally tally) {
+        List<LogView> logs = views.take();
+        if (request.getDryRun()) {
+            return logs;
+        }
+        // A dry run finds the cut of an earlier call, and records none.
+        EraseRequest lookup = request.toBuilder().setDryRun(true).build();
+        RequestCut earlier = Require.readable(() -> RequestCut.of(lookup, logs, context));
+        return new TimerCanceller(context, reads, tally::onEffect).cancel(timers, logs, earlier)
+                ? views.take()
+                : logs;
     }
 
     /// These go before the events, because no search would find them after an interruption. All

@@ -4,6 +4,8 @@ import io.ridgeline.api.v1.EraseRequest;
 import io.ridgeline.api.v1.EventKeys;
 import io.ridgeline.engine.request.MetadataStreams;
 import io.ridgeline.engine.request.SystemNames;
+import io.ridgeline.engine.request.TimerStreams;
+import io.ridgeline.engine.timer.TimerIndex;
 import io.ridgeline.runtime.access.CallAccess;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.refusal.Require;
@@ -44,6 +46,21 @@ record Selector(@Nullable Set<String> keys, BiPredicate<Transaction, Events> isW
 
     /// @throws RefusedException if the request is invalid, or reaches beyond the caller's streams
     static Selector of(EraseRequest request, CallAccess caller) {
+        return of(request, caller, false);
+    }
+
+    /// {@return the records that set the timers of the request's stream or key, or with its tag or
+    /// ids}
+    static Selector ofTimers(EraseRequest request, CallAccess caller) {
+        return of(request, caller, true);
+    }
+
+    private static Selector of(EraseRequest request, CallAccess caller, boolean wantsTimers) {
+        Predicate<Events> isOfKind =
+                wantsTimers
+                        ? event -> event.type().equals(TimerStreams.SET)
+                        : event -> SystemNames.isClientStream(event.stream());
+        List<String> types = wantsTimers ? List.of(TimerStreams.SET) : List.of();
         String key =
                 request.getPartitionKey().isEmpty()
                         ? null
@@ -55,20 +72,24 @@ record Selector(@Nullable Set<String> keys, BiPredicate<Transaction, Events> isW
             case STREAM -> {
                 String stream = name("stream", request.getStream());
                 caller.requireStream(stream);
-                yield ofStream(new StreamKey(key == null ? stream : key, stream));
+                StreamKey selected = new StreamKey(key == null ? stream : key, stream);
+                yield wantsTimers
+                        ? ofQuery(selected.partitionKey(), TimerIndex.ofStream(stream), isOfKind)
+                        : ofStream(selected);
             }
             case KEY -> {
                 Require.valid(key == null, "partition_key", "cannot be combined with key");
-                yield ofQuery(name("key", request.getKey()), Query.ALL);
+                yield ofQuery(name("key", request.getKey()), query(types, List.of()), isOfKind);
             }
-            case TAG -> ofQuery(key, query(request.getTag()));
+            case TAG -> ofQuery(key, query(types, List.of(tag(request.getTag()))), isOfKind);
             case EVENT_ID ->
                     ofEvent(
                             key,
-                            Uuids.parse("event_id", request.getEventId().asReadOnlyByteBuffer()));
+                            Uuids.parse("event_id", request.getEventId().asReadOnlyByteBuffer()),
+                            isOfKind);
             case EVENTS -> {
                 Require.valid(key == null, "partition_key", "cannot be combined with events");
-                yield ofEvents(request.getEvents());
+                yield ofEvents(request.getEvents(), isOfKind);
             }
             case SELECTION_NOT_SET ->
                     throw RefusedException.invalid(
@@ -86,12 +107,12 @@ record Selector(@Nullable Set<String> keys, BiPredicate<Transaction, Events> isW
         return name;
     }
 
-    private static Query query(io.ridgeline.api.v1.Tag tag) {
-        return new Query(
-                List.of(
-                        new Query.Item(
-                                List.of(),
-                                List.of(new Tag(name("tag.key", tag.getKey()), tag.getValue())))));
+    private static Tag tag(io.ridgeline.api.v1.Tag tag) {
+        return new Tag(name("tag.key", tag.getKey()), tag.getValue());
+    }
+
+    private static Query query(List<String> types, List<Tag> tags) {
+        return new Query(List.of(new Query.Item(types, tags)));
     }
 
     /// {@return some events of streams that share no transaction}
@@ -126,10 +147,10 @@ record Selector(@Nullable Set<String> keys, BiPredicate<Transaction, Events> isW
                 });
     }
 
-    private static Selector ofQuery(@Nullable String key, Query query) {
+    private static Selector ofQuery(@Nullable String key, Query query, Predicate<Events> isOfKind) {
         return new Selector(
                 key == null ? null : Set.of(key),
-                (_, event) -> SystemNames.isClientStream(event.stream()) && query.matches(event),
+                (_, event) -> isOfKind.test(event) && query.matches(event),
                 key == null
                         ? inAllKeys(new Selection(List.of(), query))
                         : inOneKey(new Search(key, query, -1)));
@@ -160,10 +181,10 @@ record Selector(@Nullable Set<String> keys, BiPredicate<Transaction, Events> isW
         };
     }
 
-    private static Selector ofEvent(@Nullable String key, UUID id) {
+    private static Selector ofEvent(@Nullable String key, UUID id, Predicate<Events> isOfKind) {
         return new Selector(
                 key == null ? null : Set.of(key),
-                (_, event) -> SystemNames.isClientStream(event.stream()) && event.id().equals(id),
+                (_, event) -> isOfKind.test(event) && event.id().equals(id),
                 (log, receiver) -> {
                     boolean _ =
                             (key == null ? log.confirmed().keysOfEvent(id) : List.of(key))
@@ -173,7 +194,7 @@ record Selector(@Nullable Set<String> keys, BiPredicate<Transaction, Events> isW
                 });
     }
 
-    private static Selector ofEvents(EventKeys events) {
+    private static Selector ofEvents(EventKeys events, Predicate<Events> isOfKind) {
         Require.atMost("events", "count", events.getKeysCount(), Erasure.EVENTS_MAX);
         Map<String, Set<UUID>> ids = new HashMap<>();
         for (EventKeys.Key each : events.getKeysList()) {
@@ -185,7 +206,7 @@ record Selector(@Nullable Set<String> keys, BiPredicate<Transaction, Events> isW
         return new Selector(
                 ids.keySet(),
                 (transaction, event) ->
-                        SystemNames.isClientStream(event.stream())
+                        isOfKind.test(event)
                                 && ids.getOrDefault(transaction.partitionKey(), Set.of())
                                         .contains(event.id()),
                 (log, receiver) -> {

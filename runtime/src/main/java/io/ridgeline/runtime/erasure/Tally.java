@@ -2,6 +2,7 @@ package io.ridgeline.runtime.erasure;
 
 import io.grpc.Deadline;
 import io.ridgeline.api.v1.EraseResponse;
+import io.ridgeline.engine.request.TimerStreams;
 import io.ridgeline.spi.event.StreamKey;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -26,7 +27,9 @@ final class Tally {
 
     synchronized void add(int eventCount, Set<StreamKey> ofStreams) {
         events += eventCount;
-        for (StreamKey stream : ofStreams) {
+        for (StreamKey erased : ofStreams) {
+            StreamKey stream =
+                    new StreamKey(erased.partitionKey(), TimerStreams.subjectOf(erased.stream()));
             if (distinct.size() < DISTINCT_MAX
                     ? distinct.add(stream)
                     : !distinct.contains(stream)) {

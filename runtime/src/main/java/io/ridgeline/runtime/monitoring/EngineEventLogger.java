@@ -241,6 +241,7 @@ final class EngineEventLogger {
                     EngineEvent.Forwarded _,
                     EngineEvent.LockOverdue _,
                     EngineEvent.Begun _,
+                    EngineEvent.TimerSet _,
                     EngineEvent.DuplicateAnswered _ ->
                     null;
         };

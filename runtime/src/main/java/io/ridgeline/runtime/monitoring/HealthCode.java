@@ -51,6 +51,12 @@ enum HealthCode {
     SCHEMAS_DAMAGED(
             false,
             "Check 'ridgeline schema list', register the missing schemas with --schema-id, and run 'ridgeline schema resume'."),
+    TIMERS_PAUSED(
+            false,
+            "Check the clock and 'ridgeline timer list --due', cancel the timers that must not fire, and run 'ridgeline timer resume'."),
+    TIMERS_OVERDUE(
+            false,
+            "Check the other findings, and 'ridgeline timer list --due'. A backlog ends by itself."),
     RETENTION_PAUSED(
             false,
             "Check the clock, 'ridgeline retention list' and 'ridgeline group list', and run 'ridgeline retention resume'."),

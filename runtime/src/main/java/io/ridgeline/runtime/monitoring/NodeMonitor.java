@@ -22,6 +22,7 @@ import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.shard.ShardLoop;
 import io.ridgeline.runtime.subscribe.SubscriberProgress;
 import io.ridgeline.runtime.subscribe.SubscriberProgress.Lag;
+import io.ridgeline.runtime.timer.TimerLoop;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.topology.Member;
@@ -62,6 +63,7 @@ public final class NodeMonitor {
     private final GroupChecks groupChecks;
     private final GroupMeters groupMeters;
     private final RetentionChecks retentionChecks;
+    private final TimerChecks timerChecks;
     private final BooleanSupplier areSchemasDamaged;
     private final BooleanSupplier haveRanksChanged;
     private final ClockOffsets clocks;
@@ -83,6 +85,7 @@ public final class NodeMonitor {
             NodeMetrics metrics,
             SecurityChecks security,
             RetentionLoop retention,
+            TimerLoop timers,
             BooleanSupplier areSchemasDamaged,
             BooleanSupplier haveRanksChanged,
             MeterRegistry registry) {
@@ -95,6 +98,8 @@ public final class NodeMonitor {
         groupMeters = new GroupMeters(registry, groupChecks);
         retentionChecks = new RetentionChecks(retention, config.stalledAfter());
         retentionChecks.register(registry);
+        timerChecks = new TimerChecks(timers, config.stuckAfter());
+        timerChecks.register(registry);
         this.areSchemasDamaged = areSchemasDamaged;
         this.haveRanksChanged = haveRanksChanged;
         Gauge.builder("ridgeline.backup.timestamp", () -> node.lastBackupMillis().getAsLong() / 1e3)
@@ -191,6 +196,7 @@ public final class NodeMonitor {
         List<GroupStatus> groups = node.groups().ledGroups();
         groupChecks.check(groups, findings);
         retentionChecks.check(findings, now);
+        timerChecks.check(findings, now);
         if (areSchemasDamaged.getAsBoolean()) {
             findings.add(
                     HealthCode.SCHEMAS_DAMAGED,

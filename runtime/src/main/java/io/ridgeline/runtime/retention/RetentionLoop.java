@@ -14,6 +14,7 @@ import io.ridgeline.runtime.read.ReadSnapshot;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.thread.TimerThread;
+import io.ridgeline.runtime.time.AgreedTime;
 import io.ridgeline.spi.event.Ordinals;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Trim;
@@ -145,7 +146,11 @@ public final class RetentionLoop {
                                 .pauseReasons(
                                         stored, reads.scope().partitions().partitions(List.of()))
                                 .stream(),
-                        AgreedTime.doubt(time.read(stored.stamp().acceptedMicros())).stream())
+                        Stream.of(time.read(stored.stamp().acceptedMicros()))
+                                .filter(now -> now.lead() != 0)
+                                .map(now ->
+                                        "retention ages events only by the running time, because "
+                                                + AgreedTime.jumpOf(now)))
                 .toList();
     }
 
@@ -235,7 +240,7 @@ public final class RetentionLoop {
         save(enforcer.progress());
         removeRulesOfDeletedStreams(stored.rules(), snapshot);
         if (!hasMore && now.equals(RetentionClock.Reading.UNKNOWN)) {
-            throw AgreedTime.noMajority();
+            throw AgreedTime.noMajority("no event expires");
         }
         return hasMore;
     }

@@ -26,6 +26,7 @@ import io.ridgeline.runtime.read.ReadService;
 import io.ridgeline.runtime.read.ReadSnapshot;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
+import io.ridgeline.runtime.time.AgreedTime;
 import io.ridgeline.runtime.wire.ProtoOutput;
 import io.ridgeline.spi.event.Ordinals;
 import io.ridgeline.spi.event.StreamKey;
@@ -69,7 +70,12 @@ public final class RetentionService {
         this.appends = appends;
         this.groups = groups;
         store = new RuleStore(context, reads);
-        time = new AgreedTime(context.time().clock(), context.wallClock().isTrusted(), storage);
+        time =
+                new AgreedTime(
+                        "retention-clock",
+                        context.time().clock(),
+                        context.wallClock().isTrusted(),
+                        storage);
         loop = new RetentionLoop(context, reads, config, groups, store, time);
     }
 

@@ -4,6 +4,7 @@ import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.engine.request.Expectation;
 import io.ridgeline.engine.request.StreamCondition;
 import io.ridgeline.engine.request.SystemNames;
+import io.ridgeline.engine.timer.TimerSetting;
 import io.ridgeline.runtime.append.AppendCheck;
 import io.ridgeline.runtime.append.message.ParsedAppend;
 import io.ridgeline.runtime.memory.MemoryShare;
@@ -99,7 +100,7 @@ public final class SchemaValidator implements AppendCheck {
         for (ParsedAppend append : appends) {
             Transaction transaction = append.transaction();
             if (transaction != null) {
-                Events event = transaction.events();
+                Events event = TimerSetting.withFutureEvents(transaction).events();
                 while (event.next()) {
                     if (!SystemNames.isSystemEvent(event.type()) && test.test(event)) {
                         return true;
@@ -176,7 +177,7 @@ public final class SchemaValidator implements AppendCheck {
         if (transaction == null) {
             return append;
         }
-        Events event = transaction.events();
+        Events event = TimerSetting.withFutureEvents(transaction).events();
         while (event.next()) {
             Optional<String> problem;
             try {

@@ -107,6 +107,8 @@ final class BucketPartitions {
             partition.onForwarded(forwarded.to());
         } else if (event instanceof EngineEvent.LockOverdue overdue) {
             partition.onLockOverdue(overdue.lock());
+        } else if (event instanceof EngineEvent.TimerSet timer) {
+            partition.onTimerSet(timer.lastSequence());
         } else if (event instanceof EngineEvent.Begun) {
             begun.add(partition);
         } else if (event instanceof EngineEvent.BecameBlank

@@ -81,6 +81,7 @@ public sealed class Partition {
                     0);
 
     private volatile @Nullable ClosedTime closed;
+    private volatile long lastTimerSequence = -1;
     private volatile ReadIndexResult.@Nullable Ready standingReadIndex;
 
     Partition(PartitionId id, ShardLoop loop, List<NodeId> replicas, @Nullable LogReader reader) {
@@ -265,6 +266,15 @@ public sealed class Partition {
     /// events up to its position may not be published yet.
     public @Nullable ClosedTime closed() {
         return closed;
+    }
+
+    /// {@return a sequence after which this node has ordered no timer; −1 if it has ordered none}
+    public long lastTimerSequence() {
+        return lastTimerSequence;
+    }
+
+    void onTimerSet(long sequence) {
+        lastTimerSequence = sequence;
     }
 
     /// {@return the node to which the engine will forward requests; null if unknown}

@@ -6,12 +6,14 @@ import io.ridgeline.api.v1.ConsumerGroupsGrpc;
 import io.ridgeline.api.v1.CreateGroupRequest;
 import io.ridgeline.api.v1.ErasureGrpc;
 import io.ridgeline.api.v1.GroupChange;
+import io.ridgeline.api.v1.TimersGrpc;
 import io.ridgeline.runtime.access.CallAccess;
 import io.ridgeline.runtime.access.Command;
 import io.ridgeline.runtime.access.audit.AuditLog;
 import io.ridgeline.runtime.erasure.ErasureService;
 import io.ridgeline.runtime.group.GroupService;
 import io.ridgeline.runtime.read.ReadService;
+import io.ridgeline.runtime.timer.TimerService;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -25,7 +27,11 @@ public final class StoreCommands {
 
     /// Collects the commands of some features.
     public StoreCommands(
-            GroupService groups, ErasureService erasures, ReadService reads, AuditLog audit) {
+            GroupService groups,
+            ErasureService erasures,
+            TimerService timers,
+            ReadService reads,
+            AuditLog audit) {
         this.audit = audit;
         add(
                 ConsumerGroupsGrpc.getCreateGroupMethod(),
@@ -42,6 +48,16 @@ public final class StoreCommands {
         add(ConsumerGroupsGrpc.getSkipParkedEventsMethod(), audit.audited(groups::skip));
         add(ErasureGrpc.getEraseMethod(), audit.audited(erasures::erase, ErasureService::forAudit));
         add(ErasureGrpc.getGetErasureReceiptMethod(), (_, caller) -> erasures.receipt(caller));
+        add(TimersGrpc.getListTimersMethod(), timers::list);
+        add(
+                TimersGrpc.getCancelTimerMethod(),
+                audit.auditedAs(TimersGrpc.getCancelTimerMethod(), timers::cancel));
+        add(
+                TimersGrpc.getFireTimerMethod(),
+                audit.auditedAs(TimersGrpc.getFireTimerMethod(), timers::fire));
+        add(
+                TimersGrpc.getResumeTimersMethod(),
+                audit.audited((_, caller) -> timers.resume(caller)));
         add(AdminGrpc.getListStreamsMethod(), reads::listStreams);
     }
 

@@ -2,6 +2,7 @@ package io.ridgeline.runtime.time;
 
 import io.ridgeline.engine.context.HybridClock;
 import io.ridgeline.engine.context.NodeClock;
+import io.ridgeline.engine.retention.RetentionClock;
 import io.ridgeline.runtime.cluster.ClusterLayout;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.event.Ordinals;
@@ -43,6 +44,15 @@ public final class SharedClock implements NodeClock {
                 new ArrayList<>(layout == null ? List.of() : clock.wallsOf(layout.nodes()));
         walls.add(clock.ownWallMicros());
         return walls;
+    }
+
+    /// {@return the time at which a delay begins, in microseconds since 1970} No wrong clock of a
+    /// minority puts it back.
+    ///
+    /// @throws io.ridgeline.runtime.refusal.RefusedException if no majority agrees on the time
+    public synchronized long agreedMicros() {
+        return RetentionClock.delayStart(walls(), nodes())
+                .orElseThrow(() -> AgreedTime.noMajority("no delay can begin"));
     }
 
     @Override

@@ -54,7 +54,8 @@ class CallFailureTest {
                             new RemoteNodes(TestConfig.faultTolerance(Map.of())),
                             new AdmissionControl(new MemoryShare(1_000))),
                     node.addresses(),
-                    WallClock.SYSTEM);
+                    WallClock.SYSTEM,
+                    WallClock.SYSTEM::micros);
 
     private Context context = Context.ROOT;
 

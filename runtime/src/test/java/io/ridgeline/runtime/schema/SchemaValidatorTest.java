@@ -8,12 +8,14 @@ import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.v1.Schema;
 import io.ridgeline.runtime.append.message.AppendLimits;
 import io.ridgeline.runtime.append.message.AppendRequestParser;
+import io.ridgeline.runtime.append.message.Arrival;
 import io.ridgeline.runtime.append.message.ParsedAppend;
 import io.ridgeline.runtime.memory.MemoryShare;
 import io.ridgeline.runtime.read.InternalEvent;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.thread.NodeThreads;
+import io.ridgeline.runtime.trace.TraceHeaders;
 import io.ridgeline.spi.codec.ByteReader;
 import io.ridgeline.spi.codec.ByteWriter;
 import io.ridgeline.spi.schema.ParsedSchema;
@@ -116,7 +118,11 @@ class SchemaValidatorTest {
                 .setSchemaId(schemaId)
                 .setData(ByteString.copyFromUtf8(data));
         AppendLimits limits = new AppendLimits(20_000, 20_000, 10, 100, 10, 1_000, 1_000);
-        return List.of(AppendRequestParser.parseRequest(request.build().toByteArray(), limits, 0));
+        return List.of(
+                AppendRequestParser.parseRequest(
+                        request.build().toByteArray(),
+                        limits,
+                        new Arrival(0, () -> 0, TraceHeaders.NONE)));
     }
 
     private static String outcome(SchemaValidator validator, int schemaId, String data) {

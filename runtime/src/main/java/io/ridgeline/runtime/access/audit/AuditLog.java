@@ -1,6 +1,7 @@
 package io.ridgeline.runtime.access.audit;
 
 import com.google.protobuf.Message;
+import io.grpc.MethodDescriptor;
 import io.ridgeline.api.v1.AuditRecord;
 import io.ridgeline.api.v1.ListAuditRecordsRequest;
 import io.ridgeline.runtime.access.CallAccess;
@@ -64,17 +65,39 @@ public final class AuditLog {
     public <Q extends Message, R> Command<Q, R> audited(
             Command<Q, R> command, UnaryOperator<Q> redact) {
         return (request, caller) ->
-                run(redact.apply(request), caller, () -> command.run(request, caller));
+                run(
+                        operationOf(request),
+                        redact.apply(request),
+                        caller,
+                        () -> command.run(request, caller));
+    }
+
+    /// {@return the same for a method whose request is not named after it}
+    public <Q extends Message, R> Command<Q, R> auditedAs(
+            MethodDescriptor<Q, R> method, Command<Q, R> command) {
+        return (request, caller) ->
+                run(
+                        String.valueOf(method.getBareMethodName()),
+                        request,
+                        caller,
+                        () -> command.run(request, caller));
+    }
+
+    private static String operationOf(Message request) {
+        return request.getDescriptorForType().getName().replaceFirst("Request$", "");
     }
 
     private <R> CompletableFuture<R> run(
-            Message request, CallAccess caller, Supplier<CompletableFuture<R>> operation) {
+            String name,
+            Message request,
+            CallAccess caller,
+            Supplier<CompletableFuture<R>> operation) {
         var dryRun = request.getDescriptorForType().findFieldByName("dry_run");
         if (dryRun != null && request.hasField(dryRun)) {
             return operation.get();
         }
         UUID id = UUID.randomUUID();
-        AuditRecord started = describe(request, caller);
+        AuditRecord started = describe(request, caller).toBuilder().setOperation(name).build();
         CompletableFuture<?> _ = append(id, started, "UNKNOWN", "");
         return CompletableFuture.completedFuture(true)
                 .thenCompose(_ -> operation.get())
@@ -132,7 +155,7 @@ public final class AuditLog {
                 .setNode(node.name())
                 .setUser(caller.userName())
                 .setClientAddress(caller.address())
-                .setOperation(request.getDescriptorForType().getName().replaceFirst("Request$", ""))
+                .setOperation(operationOf(request))
                 .setRequest(shortened(fields(request)))
                 .build();
     }

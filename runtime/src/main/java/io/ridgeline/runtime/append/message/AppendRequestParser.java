@@ -8,6 +8,7 @@ import static io.ridgeline.api.v1.AppendRequest.FIRST_VERSION_FIELD_NUMBER;
 import static io.ridgeline.api.v1.AppendRequest.PARTITION_KEY_FIELD_NUMBER;
 import static io.ridgeline.api.v1.AppendRequest.SKIPPED_EVENTS_FIELD_NUMBER;
 import static io.ridgeline.api.v1.AppendRequest.TIMEOUT_MILLIS_FIELD_NUMBER;
+import static io.ridgeline.api.v1.AppendRequest.TIMERS_FIELD_NUMBER;
 import static io.ridgeline.api.v1.AppendRequest.TRACEPARENT_FIELD_NUMBER;
 import static io.ridgeline.api.v1.AppendRequest.TRACESTATE_FIELD_NUMBER;
 import static io.ridgeline.api.v1.AppendRequest.TRIM_FIELD_NUMBER;
@@ -18,6 +19,7 @@ import io.ridgeline.api.v1.AppendAcrossRequest;
 import io.ridgeline.api.wire.ProtoReader;
 import io.ridgeline.engine.request.SnapshotStreams;
 import io.ridgeline.engine.request.SystemNames;
+import io.ridgeline.engine.request.TimerStreams;
 import io.ridgeline.engine.request.TransactionStep;
 import io.ridgeline.engine.transaction.MultiKeyTransaction;
 import io.ridgeline.runtime.refusal.RefusedException;
@@ -43,17 +45,17 @@ public final class AppendRequestParser {
     private final ProtoReader in;
     private final NewEventParser events;
     private final NameParser names;
-    private final long nowMicros;
+    private final Arrival arrival;
 
     /// Whether the requests are the parts of a transaction over several keys.
     private boolean areParts;
 
-    private AppendRequestParser(byte[] message, AppendLimits limits, long nowMicros) {
+    private AppendRequestParser(byte[] message, AppendLimits limits, Arrival arrival) {
         this.limits = limits;
-        this.nowMicros = nowMicros;
+        this.arrival = arrival;
         in = new ProtoReader(message, 0, message.length);
         names = new NameParser(in, message, limits.nameBytesMax());
-        events = new NewEventParser(in, names, limits, nowMicros);
+        events = new NewEventParser(in, names, limits, arrival.micros());
     }
 
     /// Parses an `AppendStreamRequest`, or an `AppendInOrderRequest`, which has the same field.
@@ -64,8 +66,8 @@ public final class AppendRequestParser {
     /// @throws MalformedProtoException if the bytes are not such a message
     /// @throws RefusedException if there are too many appends
     public static List<ParsedAppend> parseStreamRequest(
-            byte[] message, int appendsMax, AppendLimits limits, long nowMicros) {
-        AppendRequestParser reader = new AppendRequestParser(message, limits, nowMicros);
+            byte[] message, int appendsMax, AppendLimits limits, Arrival arrival) {
+        AppendRequestParser reader = new AppendRequestParser(message, limits, arrival);
         List<ParsedAppend> appends = new ArrayList<>();
         ProtoReader in = reader.in;
         for (int field = in.field(); field != 0; field = in.field()) {
@@ -91,8 +93,8 @@ public final class AppendRequestParser {
     ///
     /// @param message must not be changed afterwards
     /// @throws MalformedProtoException if the bytes are not such a message
-    public static ParsedAppend parseRequest(byte[] message, AppendLimits limits, long nowMicros) {
-        return new AppendRequestParser(message, limits, nowMicros).parseAppend();
+    public static ParsedAppend parseRequest(byte[] message, AppendLimits limits, Arrival arrival) {
+        return new AppendRequestParser(message, limits, arrival).parseAppend();
     }
 
     /// The content of an `AppendAcrossRequest`.
@@ -104,8 +106,8 @@ public final class AppendRequestParser {
     ///
     /// @throws MalformedProtoException if the bytes are not such a message
     /// @throws RefusedException if a part is invalid
-    public static ParsedParts parseParts(byte[] message, AppendLimits limits, long nowMicros) {
-        AppendRequestParser parser = new AppendRequestParser(message, limits, nowMicros);
+    public static ParsedParts parseParts(byte[] message, AppendLimits limits, Arrival arrival) {
+        AppendRequestParser parser = new AppendRequestParser(message, limits, arrival);
         parser.areParts = true;
         parser.requireSize("parts", message.length);
         ProtoReader in = parser.in;
@@ -140,6 +142,7 @@ public final class AppendRequestParser {
         String partitionKey = "";
         ConditionParser conditions = null;
         TrimRequest trim = null;
+        TimerParser timers = null;
         List<NewEvent> read = new ArrayList<>(1);
         long timeoutMillis = 0;
         String traceparent = "";
@@ -159,15 +162,15 @@ public final class AppendRequestParser {
                 }
                 case TRIM_FIELD_NUMBER -> trim = TrimRequest.parse(in, names);
                 case EVENTS_FIELD_NUMBER -> {
-                    Require.atMost(
-                            "events",
-                            "ridgeline.limits.transaction-events",
-                            "count",
-                            read.size() + 1L,
-                            limits.transactionEventsMax());
+                    requireRoom("events", read, timers);
                     int outer = in.enter();
                     read.add(events.parse(read.size()));
                     in.leave(outer);
+                }
+                case TIMERS_FIELD_NUMBER -> {
+                    timers = timers == null ? new TimerParser(in, names, limits, arrival) : timers;
+                    requireRoom("timers", read, timers);
+                    timers.parse();
                 }
                 case TIMEOUT_MILLIS_FIELD_NUMBER -> timeoutMillis = in.number();
                 case TRACEPARENT_FIELD_NUMBER -> traceparent = parseTraceHeader();
@@ -178,6 +181,19 @@ public final class AppendRequestParser {
                 case SKIPPED_EVENTS_FIELD_NUMBER -> skippedEvents = in.number();
                 default -> in.skip();
             }
+        }
+        TraceHeaders named = TraceHeaders.of(traceparent, tracestate);
+        TraceHeaders trace = named.isEmpty() ? arrival.trace() : named;
+        if (timers != null) {
+            Require.valid(
+                    conditions != null && conditions.asksForTimers(),
+                    "timers",
+                    "need the condition timers_supported, without which an older node would ignore them");
+            Require.valid(
+                    !areParts || !read.isEmpty(),
+                    "timers",
+                    "need an event in their part of a transaction over several keys");
+            read.addAll(timers.toRecords(read, trace));
         }
         if (trim != null && (areParts || !read.isEmpty())) {
             throw invalid("trim", "cannot be combined with events, or with other partition keys");
@@ -198,19 +214,22 @@ public final class AppendRequestParser {
         Transaction transaction =
                 trim == null
                         ? transaction(partitionKey, read)
-                        : trim.toTransaction(partitionKey, nowMicros);
-        return toParsedAppend(
-                transaction,
-                conditions,
-                timeoutMillis,
-                TraceHeaders.of(traceparent, tracestate),
-                afterOrdinal,
-                bytes);
+                        : trim.toTransaction(partitionKey, arrival.micros());
+        return toParsedAppend(transaction, conditions, timeoutMillis, trace, afterOrdinal, bytes);
+    }
+
+    private void requireRoom(String field, List<NewEvent> events, @Nullable TimerParser timers) {
+        Require.atMost(
+                field,
+                "ridgeline.limits.transaction-events",
+                "count",
+                events.size() + (timers == null ? 0 : timers.count()) + 1L,
+                limits.transactionEventsMax());
     }
 
     /// {@return the stream whose state the writer has cached}
     private static String streamOfState(List<NewEvent> events) {
-        return SnapshotStreams.subjectOf(events.getFirst().stream());
+        return SnapshotStreams.subjectOf(TimerStreams.subjectOf(events.getFirst().stream()));
     }
 
     private String parseTraceHeader() {
@@ -238,7 +257,9 @@ public final class AppendRequestParser {
                 throw invalid(
                         "partition_key",
                         "is needed for events of several streams, here \"%s\" and \"%s\""
-                                .formatted(stream, event.stream()));
+                                .formatted(
+                                        TimerStreams.subjectOf(stream),
+                                        TimerStreams.subjectOf(event.stream())));
             }
         }
         return Transaction.of(key, read);

@@ -23,9 +23,11 @@ import io.ridgeline.api.v1.PartitionCoordinator;
 import io.ridgeline.api.v1.Position;
 import io.ridgeline.engine.request.AppendResult;
 import io.ridgeline.engine.request.StreamVersions;
+import io.ridgeline.engine.request.TimerStreams;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.wire.ProtoOutput;
 import io.ridgeline.spi.PartitionId;
+import io.ridgeline.spi.event.Ordinals;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -74,13 +76,15 @@ public final class AppendResponseWriter {
         Map<PartitionId, AppendResult.Appended> last = new TreeMap<>();
         for (Optional<AppendResult.Appended> part : parts) {
             int begun = out.begin(AppendAcrossResponse.PARTS_FIELD_NUMBER, SHORT);
-            part.ifPresent(appended -> {
-                writeResponse(out, appended);
-                last.merge(
-                        appended.partition(),
-                        appended,
-                        (one, other) -> one.lastSequence() > other.lastSequence() ? one : other);
-            });
+            part.map(AppendResponseWriter::withoutTimers)
+                    .ifPresent(appended -> {
+                        writeResponse(out, appended);
+                        last.merge(
+                                appended.partition(),
+                                appended,
+                                (one, other) ->
+                                        one.lastSequence() > other.lastSequence() ? one : other);
+                    });
             out.end(begun, SHORT);
         }
         Position.Builder position = Position.newBuilder().setClusterId(Ids.encode(cluster));
@@ -96,7 +100,8 @@ public final class AppendResponseWriter {
     }
 
     /// Writes the fields of an `AppendResponse`.
-    public static void writeResponse(ProtoOutput out, AppendResult.Appended appended) {
+    public static void writeResponse(ProtoOutput out, AppendResult.Appended stored) {
+        AppendResult.Appended appended = withoutTimers(stored);
         int position = out.begin(POSITION_FIELD_NUMBER, SHORT);
         out.unsigned(PARTITION_FIELD_NUMBER, appended.partition().value());
         out.unsigned(HISTORY_FIELD_NUMBER, appended.history());
@@ -112,5 +117,29 @@ public final class AppendResponseWriter {
         }
         out.flag(DUPLICATE_FIELD_NUMBER, appended.duplicate());
         out.number(LAST_ORDINAL_FIELD_NUMBER, appended.lastTime());
+    }
+
+    /// {@return the result of the events, which precede the one record of each timer} Without
+    /// events, the position of the records stays.
+    private static AppendResult.Appended withoutTimers(AppendResult.Appended all) {
+        if (all.streams().isEmpty()
+                || !TimerStreams.contains(all.streams().getLast().stream().stream())) {
+            return all;
+        }
+        List<StreamVersions> streams =
+                all.streams().stream()
+                        .filter(each -> !TimerStreams.contains(each.stream().stream()))
+                        .toList();
+        int records = streams.isEmpty() ? 0 : all.streams().size() - streams.size();
+        int lastPlace = (int) (all.lastSequence() - all.firstSequence());
+        long commitTime = all.lastTime() - Ordinals.ofEvent(0, lastPlace);
+        return new AppendResult.Appended(
+                all.partition(),
+                all.history(),
+                all.firstSequence(),
+                all.lastSequence() - records,
+                streams,
+                all.duplicate(),
+                Ordinals.ofEvent(commitTime, lastPlace - records));
     }
 }

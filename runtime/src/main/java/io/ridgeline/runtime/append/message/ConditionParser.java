@@ -1,6 +1,7 @@
 package io.ridgeline.runtime.append.message;
 
 import static io.ridgeline.api.v1.AppendCondition.NO_MATCH_FIELD_NUMBER;
+import static io.ridgeline.api.v1.AppendCondition.TIMERS_SUPPORTED_FIELD_NUMBER;
 import static io.ridgeline.api.v1.QueryCondition.AFTER_FIELD_NUMBER;
 import static io.ridgeline.api.v1.QueryCondition.CLUSTER_ID_FIELD_NUMBER;
 import static io.ridgeline.api.v1.QueryCondition.QUERY_FIELD_NUMBER;
@@ -52,6 +53,7 @@ final class ConditionParser {
     private final List<QueryCondition> queries = new ArrayList<>();
     private final List<Integer> keyHashes = new ArrayList<>(0);
     private long queryBytes;
+    private boolean asksForTimers;
     private @Nullable UUID cluster;
 
     /// A condition without its partition key, which may follow later in the message.
@@ -84,6 +86,10 @@ final class ConditionParser {
                     queries.add(parseQueryCondition());
                     in.leave(outer);
                 }
+                case TIMERS_SUPPORTED_FIELD_NUMBER -> {
+                    in.skip();
+                    asksForTimers = true;
+                }
                 default -> throw invalid("conditions", "this server does not know kind " + field);
             }
         }
@@ -113,6 +119,11 @@ final class ConditionParser {
             throw invalid("skipped_events", "above 2^63");
         }
         expectations.add(new StreamExpectation(stream, new Expectation.SkippedAtMost(count)));
+    }
+
+    /// {@return whether there is the condition that makes older nodes refuse timers}
+    boolean asksForTimers() {
+        return asksForTimers;
     }
 
     /// {@return all conditions, the cheap ones first}

@@ -55,20 +55,4 @@ public record ParsedAppend(
                 null,
                 reason);
     }
-
-    /// {@return this append in the trace of its call, unless it names one itself}
-    public ParsedAppend inTrace(TraceHeaders ofCall) {
-        return ofCall.isEmpty() || !trace.isEmpty()
-                ? this
-                : new ParsedAppend(
-                        transaction,
-                        conditions,
-                        positionCluster,
-                        timeoutMillis,
-                        bytes,
-                        ofCall,
-                        afterOrdinal,
-                        refusal,
-                        mismatch);
-    }
 }

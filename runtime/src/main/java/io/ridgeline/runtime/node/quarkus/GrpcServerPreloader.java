@@ -8,6 +8,7 @@ import io.ridgeline.api.v1.ErasureGrpc;
 import io.ridgeline.api.v1.EventStoreGrpc;
 import io.ridgeline.api.v1.RetentionGrpc;
 import io.ridgeline.api.v1.SchemaRegistryGrpc;
+import io.ridgeline.api.v1.TimersGrpc;
 import io.ridgeline.api.v1.UsersGrpc;
 
 /// Does the slow parts of building the gRPC server on the main thread. Quarkus builds the server on
@@ -24,5 +25,6 @@ public class GrpcServerPreloader {
         ConsumerGroupsGrpc.getServiceDescriptor();
         RetentionGrpc.getServiceDescriptor();
         ErasureGrpc.getServiceDescriptor();
+        TimersGrpc.getServiceDescriptor();
     }
 }

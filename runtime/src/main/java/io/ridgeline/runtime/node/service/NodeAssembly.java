@@ -25,6 +25,7 @@ import io.ridgeline.runtime.store.StoreCommands;
 import io.ridgeline.runtime.store.Stores;
 import io.ridgeline.runtime.thread.NodeThreads;
 import io.ridgeline.runtime.thread.Threads;
+import io.ridgeline.runtime.timer.TimerService;
 import io.vertx.ext.web.Router;
 import java.util.Comparator;
 import java.util.List;
@@ -49,6 +50,7 @@ public final class NodeAssembly {
     private final AuditLog audit;
     private final RetentionService retention;
     private final ErasureService erasures;
+    private final TimerService timers;
     private final Stores stores;
     private final NodeMonitor monitor;
     private final MonitoringCalls monitoring;
@@ -102,6 +104,11 @@ public final class NodeAssembly {
                         features.reads(),
                         node::running,
                         config.storage().type());
+        timers =
+                new TimerService(
+                        features.context(),
+                        features.reads(),
+                        () -> Require.started(node.running()).storage());
         RankService ranks = new RankService(features.context(), features.reads());
         OpenCalls openCalls = new OpenCalls(access);
         stores =
@@ -112,7 +119,8 @@ public final class NodeAssembly {
                         features.subscriptions(),
                         ranks,
                         features.groups(),
-                        new StoreCommands(features.groups(), erasures, features.reads(), audit),
+                        new StoreCommands(
+                                features.groups(), erasures, timers, features.reads(), audit),
                         access,
                         openCalls,
                         features.unreadResponses(),
@@ -130,6 +138,7 @@ public final class NodeAssembly {
                         metrics,
                         security,
                         retention.loop(),
+                        timers.loop(),
                         features.schemas()::isDamaged,
                         ranks::haveRanksChanged,
                         environment.metrics());
@@ -200,6 +209,7 @@ public final class NodeAssembly {
                 new ConsumerGroupsService(this),
                 new ErasuresService(this),
                 new RetentionRulesService(this),
+                new TimersService(this),
                 new SchemaRegistryService(this),
                 new UsersService(this),
                 new AdminService(this));
@@ -248,6 +258,7 @@ public final class NodeAssembly {
         node.start();
         monitor.start();
         retention.loop().start();
+        timers.loop().start();
         erasures.start();
         // Uses another thread, since that of the transport may report the failure.
         node.onFailure(failure ->
@@ -262,9 +273,16 @@ public final class NodeAssembly {
 
     /// Does the work that is due by the wall clock now, without waiting for its interval.
     ///
-    /// @return whether this node is in charge of that work, and has finished it
+    /// @return whether this node is in charge of retention and has finished it, and all nodes have
+    ///   fired their due timers
     public CompletableFuture<Boolean> runDueWork() {
-        return retention.loop().enforceNow();
+        return retention
+                .loop()
+                .enforceNow()
+                .thenCompose(isDone ->
+                        isDone
+                                ? timers.haveDueTimersFired()
+                                : CompletableFuture.completedFuture(false));
     }
 
     /// Hands the work over, and stops; see [Node#stop()]. Idempotent.

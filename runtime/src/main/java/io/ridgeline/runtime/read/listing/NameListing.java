@@ -3,6 +3,7 @@ package io.ridgeline.runtime.read.listing;
 import io.ridgeline.api.v1.ListStreamsRequest;
 import io.ridgeline.api.v1.ListStreamsResponse;
 import io.ridgeline.api.v1.StreamName;
+import io.ridgeline.engine.request.TimerStreams;
 import io.ridgeline.runtime.access.CallAccess;
 import io.ridgeline.runtime.access.InternalStreams;
 import io.ridgeline.runtime.read.log.ConfirmedLog;
@@ -35,6 +36,10 @@ import org.jspecify.annotations.Nullable;
 /// that owns the stream now.
 final class NameListing {
     private static final int FETCHED_MIN = 4;
+
+    /// Follows the hidden streams of all timers, of which there can be millions.
+    private static final StreamKey AFTER_TIMERS =
+            new StreamKey("", TimerStreams.PREFIX.replace('/', '0'));
 
     private final ListStreamsRequest request;
     private final CallAccess access;
@@ -222,7 +227,11 @@ final class NameListing {
 
         /// @return false if the log has no index of names
         boolean fetchAfter(StreamKey after) {
-            Optional<List<StreamKey>> found = log.streams(prefix, after, count);
+            Optional<List<StreamKey>> found =
+                    log.streams(
+                            prefix,
+                            TimerStreams.contains(after.stream()) ? AFTER_TIMERS : after,
+                            count);
             found.ifPresent(fetched::addAll);
             mayHaveMore = fetched.size() == count;
             count = Math.min(2 * count, page.limit() + FETCHED_MIN);

@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import io.ridgeline.api.v1.AppendAcrossRequest;
 import io.ridgeline.api.v1.AppendRequest;
 import io.ridgeline.api.v1.NewEvent;
+import io.ridgeline.runtime.trace.TraceHeaders;
 import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -37,10 +38,13 @@ class AppendTimeoutTest {
                         AppendRequestParser.parseRequest(
                                         append.setTimeoutMillis(given).build().toByteArray(),
                                         LIMITS,
-                                        1)
+                                        new Arrival(1, () -> 1, TraceHeaders.NONE))
                                 .timeoutMillis())
                 .isEqualTo(used);
-        assertThat(AppendRequestParser.parseParts(across, LIMITS, 1).timeoutMillis())
+        assertThat(
+                        AppendRequestParser.parseParts(
+                                        across, LIMITS, new Arrival(1, () -> 1, TraceHeaders.NONE))
+                                .timeoutMillis())
                 .isEqualTo(used);
     }
 }

@@ -18,6 +18,7 @@ import io.ridgeline.api.wire.MalformedProtoException;
 import io.ridgeline.engine.request.AppendResult;
 import io.ridgeline.engine.request.StreamVersions;
 import io.ridgeline.runtime.refusal.Refusal;
+import io.ridgeline.runtime.trace.TraceHeaders;
 import io.ridgeline.runtime.wire.ProtoOutput;
 import io.ridgeline.runtime.wire.RecordedEventWriter;
 import io.ridgeline.runtime.wire.StoredEvent;
@@ -135,7 +136,10 @@ class WireProperties {
         }
         List<ParsedAppend> parsed =
                 AppendRequestParser.parseStreamRequest(
-                        message.build().toByteArray(), 1_000, LIMITS, NOW);
+                        message.build().toByteArray(),
+                        1_000,
+                        LIMITS,
+                        new Arrival(NOW, () -> NOW, TraceHeaders.NONE));
         assertThat(parsed).hasSize(5);
         for (int i = 0; i < 5; i++) {
             Transaction transaction = Objects.requireNonNull(parsed.get(i).transaction());
@@ -242,7 +246,11 @@ class WireProperties {
             }
             try {
                 for (ParsedAppend append :
-                        AppendRequestParser.parseStreamRequest(broken, 1_000, LIMITS, NOW)) {
+                        AppendRequestParser.parseStreamRequest(
+                                broken,
+                                1_000,
+                                LIMITS,
+                                new Arrival(NOW, () -> NOW, TraceHeaders.NONE))) {
                     assertThat(append.transaction() == null).isEqualTo(append.refusal() != null);
                 }
             } catch (MalformedProtoException e) {
@@ -263,7 +271,11 @@ class WireProperties {
                         .addAppends(AppendRequest.newBuilder().addEvents(good))
                         .build();
         List<ParsedAppend> parsed =
-                AppendRequestParser.parseStreamRequest(message.toByteArray(), 1_000, LIMITS, NOW);
+                AppendRequestParser.parseStreamRequest(
+                        message.toByteArray(),
+                        1_000,
+                        LIMITS,
+                        new Arrival(NOW, () -> NOW, TraceHeaders.NONE));
         Refusal refusal = Objects.requireNonNull(parsed.get(0).refusal());
         assertThat(refusal.code()).isEqualTo(ErrorCode.INVALID_REQUEST);
         assertThat(parsed.get(1).refusal()).isNull();

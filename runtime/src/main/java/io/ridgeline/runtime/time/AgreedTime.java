@@ -1,25 +1,23 @@
-package io.ridgeline.runtime.retention;
+package io.ridgeline.runtime.time;
 
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.engine.retention.RetentionClock;
 import io.ridgeline.runtime.refusal.RefusedException;
-import io.ridgeline.runtime.time.SharedClock;
 import io.ridgeline.spi.storage.EventStorage;
 import io.ridgeline.spi.storage.StorageException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
-import java.util.Optional;
 import java.util.function.Supplier;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
-/// This node's [RetentionClock], which outlasts restarts in the storage's value `retention-clock`:
-/// its state as three u64. Thread-safe; all methods may block.
-final class AgreedTime {
+/// A [RetentionClock] of this node, which outlasts restarts in a value of the storage: its state as
+/// three u64. Thread-safe; all methods may block.
+public final class AgreedTime {
     private static final Logger LOG = Logger.getLogger(AgreedTime.class);
-    private static final String NAME = "retention-clock";
 
+    private final String name;
     private final SharedClock clocks;
     private final boolean trustsJumps;
     private final Supplier<EventStorage> storage;
@@ -27,23 +25,26 @@ final class AgreedTime {
     private @Nullable RetentionClock clock;
     private RetentionClock.@Nullable State saved;
 
-    AgreedTime(SharedClock clocks, boolean trustsJumps, Supplier<EventStorage> storage) {
+    /// @param name that of the value in the storage
+    public AgreedTime(
+            String name, SharedClock clocks, boolean trustsJumps, Supplier<EventStorage> storage) {
+        this.name = name;
         this.trustsJumps = trustsJumps;
         this.clocks = clocks;
         this.storage = storage;
     }
 
-    /// {@return the time by which events age}
+    /// {@return the time of a majority}
     ///
     /// @param confirmedMicros the time that an operator has last confirmed; 0 if that is not known
-    synchronized RetentionClock.Reading read(long confirmedMicros) {
+    public synchronized RetentionClock.Reading read(long confirmedMicros) {
         if (clocks.nodes() == 0) {
             return RetentionClock.Reading.UNKNOWN;
         }
         if (clock == null) {
             saved =
                     storage.get()
-                            .read(NAME)
+                            .read(name)
                             .map(value ->
                                     new RetentionClock.State(
                                             value.getLong(), value.getLong(), value.getLong()))
@@ -71,7 +72,7 @@ final class AgreedTime {
         try {
             storage.get()
                     .write(
-                            NAME,
+                            name,
                             ByteBuffer.allocate(3 * Long.BYTES)
                                     .putLong(state.wall())
                                     .putLong(state.lead())
@@ -79,26 +80,27 @@ final class AgreedTime {
                                     .flip());
             saved = state;
         } catch (StorageException e) {
-            // Retention must go on, since a full disk is the usual reason. The next reading tries
+            // The work must go on, since a full disk is the usual reason. The next reading tries
             // again.
-            LOG.debug("cannot save the clock of retention", e);
+            LOG.debug("cannot save " + name, e);
         }
     }
 
-    /// {@return the doubt about a reading, for operators; empty if there is none}
-    static Optional<String> doubt(RetentionClock.Reading reading) {
+    /// {@return the jump in a reading with a lead, for operators}
+    public static String jumpOf(RetentionClock.Reading reading) {
         Duration lead = Duration.of(reading.lead(), ChronoUnit.MICROS);
-        return lead.isZero()
-                ? Optional.empty()
-                : Optional.of(
-                        "retention ages events only by the running time, because the clock has jumped ahead by %dd %dh %dmin, or the node was stopped for that long"
-                                .formatted(
-                                        lead.toDays(), lead.toHoursPart(), lead.toMinutesPart()));
+        return "the clock has jumped ahead by %dd %dh %dmin, or the node was stopped for that long"
+                .formatted(lead.toDays(), lead.toHoursPart(), lead.toMinutesPart());
     }
 
-    static RefusedException noMajority() {
+    /// {@return the error for work that needs the time of a majority}
+    ///
+    /// @param consequence such as `no event expires`
+    public static RefusedException noMajority(String consequence) {
         return RefusedException.of(
                 ErrorCode.NOT_READY,
-                "no majority of the nodes agrees on the time, so no event expires; start the missing nodes, or correct their clocks");
+                "no majority of the nodes agrees on the time, so "
+                        + consequence
+                        + "; start the missing nodes, or correct their clocks");
     }
 }

@@ -1,4 +1,4 @@
-package io.ridgeline.runtime.retention;
+package io.ridgeline.runtime.time;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

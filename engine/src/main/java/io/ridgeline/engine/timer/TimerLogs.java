@@ -1,0 +1,40 @@
+package io.ridgeline.engine.timer;
+
+import io.ridgeline.spi.PartitionId;
+import io.ridgeline.spi.event.StreamKey;
+import io.ridgeline.spi.storage.Direction;
+import io.ridgeline.spi.storage.Entry;
+import io.ridgeline.spi.storage.Selection;
+import java.util.List;
+
+/// The confirmed events of a partition and of its ancestors, as its coordinator reads them. The
+/// methods may block, and throw if a log cannot be read.
+public interface TimerLogs {
+    /// {@return the partition}
+    PartitionId partition();
+
+    /// {@return the partitions whose keys one of these logs continues}
+    List<PartitionId> parentsOf(PartitionId log);
+
+    /// {@return whether a partition key belongs to the partition}
+    boolean owns(String partitionKey);
+
+    /// {@return the last confirmed sequence of a log; −1 if there is none}
+    long lastSequence(PartitionId log);
+
+    /// {@return false if no record after a sequence sets a timer} True is always a correct answer.
+    boolean mayHaveTimersAfter(PartitionId log, long sequence);
+
+    /// {@return the next transactions that may have selected events; empty at the end}
+    List<Entry> select(
+            PartitionId log, Selection selection, long sequence, Direction direction, int bytesMax);
+
+    /// {@return the transaction with a sequence, or the next one; empty at the end}
+    List<Entry> transactionAt(PartitionId log, long sequence);
+
+    /// {@return the version that the next event of a stream of the partition gets}
+    long nextVersion(StreamKey stream);
+
+    /// {@return whether a stream of the partition has a tombstone}
+    boolean isDeleted(StreamKey stream);
+}

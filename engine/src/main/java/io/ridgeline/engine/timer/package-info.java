@@ -1,0 +1,5 @@
+/// Stores timers as hidden events, and decides when each of them fires (rules J).
+@NullMarked
+package io.ridgeline.engine.timer;
+
+import org.jspecify.annotations.NullMarked;
