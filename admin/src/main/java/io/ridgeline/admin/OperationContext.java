@@ -6,6 +6,7 @@ import io.ridgeline.client.Groups;
 import io.ridgeline.client.Operations;
 import io.ridgeline.client.QuorumRecovery;
 import io.ridgeline.client.RidgelineClient;
+import io.ridgeline.client.Timers;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +41,10 @@ public final class OperationContext {
 
     Groups groups() {
         return client.groups();
+    }
+
+    Timers timers() {
+        return client.timers();
     }
 
     boolean dryRun() {

@@ -32,6 +32,7 @@ import io.ridgeline.cli.load.ImportCommand;
 import io.ridgeline.cli.output.Style;
 import io.ridgeline.cli.output.Terminal;
 import io.ridgeline.cli.retention.RetentionCommand;
+import io.ridgeline.cli.timer.TimerCommand;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Supplier;
@@ -64,6 +65,7 @@ public final class Ridgeline implements Runnable, Supplier<Terminal> {
                     SubscribeCommand.class,
                     GroupCommand.class,
                     ProjectionCommand.class,
+                    TimerCommand.class,
                     TrimCommand.class,
                     EraseCommand.class,
                     RetentionCommand.class,

@@ -173,6 +173,14 @@ final class Scenario {
         if (transcript.has("export")) {
             run("export");
         }
+        if (transcript.has("timer list")) {
+            run("timer set timed-1 payment --type PaymentDue --in 30d --tag shop=1");
+            run("timer set timed-1 reminder --type Reminded --at 2100-01-01T00:00:00Z");
+            run("timer list --stream timed-1");
+            run("timer cancel timed-1 payment --yes");
+            run("timer fire timed-1 reminder --yes");
+            run("timer resume");
+        }
         if (transcript.has("retention set")) {
             run("retention set order- --max-count 1 --max-age 90d --dry-run");
             run("retention set sensor- --max-count 5 --max-age 90d --yes");

@@ -93,7 +93,7 @@ public record EventJson(
         }
         value(json, "data", data);
         value(json, "metadata", metadata);
-        tags(json);
+        tags(json, tags);
         json.writeStringField("timestamp", created.toString());
         if (schemaId != 0) {
             json.writeNumberField("schemaId", Integer.toUnsignedLong(schemaId));
@@ -106,7 +106,7 @@ public record EventJson(
     }
 
     /// Writes a string for a key with one value, and an array for several.
-    private void tags(JsonGenerator json) throws IOException {
+    static void tags(JsonGenerator json, List<Tag> tags) throws IOException {
         json.writeObjectFieldStart("tags");
         int at = 0;
         while (at < tags.size()) {
@@ -132,8 +132,7 @@ public record EventJson(
 
     /// Writes JSON as a value, other text as `…Text`, and other bytes as `…Base64`. JSON that does
     /// not fit on one line also gets its exact form as `…Text`.
-    private static void value(JsonGenerator json, String name, ByteBuffer bytes)
-            throws IOException {
+    static void value(JsonGenerator json, String name, ByteBuffer bytes) throws IOException {
         if (!bytes.hasRemaining()) {
             return;
         }

@@ -18,6 +18,11 @@ import org.jspecify.annotations.Nullable;
 public final class JsonFields {
     private final Map<String, @Nullable Object> fields = new LinkedHashMap<>();
 
+    /// Writes fields whose names or raw values depend on their content.
+    interface Fragment {
+        void write(JsonGenerator json) throws IOException;
+    }
+
     /// {@return the entries of a map, in its order}
     public static JsonFields of(Map<?, ?> map) {
         return new JsonFields().putAll(map);
@@ -110,8 +115,12 @@ public final class JsonFields {
     void write(JsonGenerator json) throws IOException {
         json.writeStartObject();
         for (Map.Entry<String, @Nullable Object> field : fields.entrySet()) {
-            json.writeFieldName(field.getKey());
-            write(json, field.getValue());
+            if (field.getValue() instanceof Fragment fragment) {
+                fragment.write(json);
+            } else {
+                json.writeFieldName(field.getKey());
+                write(json, field.getValue());
+            }
         }
         json.writeEndObject();
     }

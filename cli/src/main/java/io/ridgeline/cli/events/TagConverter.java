@@ -6,7 +6,8 @@ import picocli.CommandLine.TypeConversionException;
 
 /// Reads a tag as `KEY=VALUE`. The value can contain `=`.
 public final class TagConverter implements ITypeConverter<Tag> {
-    TagConverter() {}
+    /// Creates a converter.
+    public TagConverter() {}
 
     @Override
     public Tag convert(String text) {

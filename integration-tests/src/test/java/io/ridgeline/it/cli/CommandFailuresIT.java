@@ -83,6 +83,7 @@ class CommandFailuresIT {
                     entry("retention set", "--max-count 1 --yes"),
                     entry("erase", "--stream silent --yes"),
                     entry("subscribe", "--all --until-live"),
+                    entry("timer set", "--in 30d"),
                     entry("trim", "--keep-last 1 --yes"),
                     entry("upgrade finish", "--yes"));
 
