@@ -2,6 +2,7 @@ package io.ridgeline.client;
 
 import io.ridgeline.api.v1.ListTimersRequest;
 import io.ridgeline.api.v1.ListTimersResponse;
+import io.ridgeline.client.internal.OrderedPlace;
 import io.ridgeline.client.internal.Utf8;
 import java.util.List;
 import java.util.function.Function;
@@ -56,6 +57,15 @@ public final class TimerListing {
     /// pending or as fired. Timers that were erased or deleted since are left out.
     public TimerListing atOrdinal(long ordinal) {
         return with(request.toBuilder().setAtOrdinal(ordinal));
+    }
+
+    /// {@return the timers that were pending at the [checkpoint][EventIterator#checkpoint] of a
+    /// forward read} At the end of the read, this differs from [#atOrdinal] with its last event: it
+    /// includes the timers that were set or cancelled after that event.
+    ///
+    /// @throws IllegalArgumentException if the text is not a checkpoint
+    public TimerListing atCheckpoint(String checkpoint) {
+        return atOrdinal(Math.max(0, OrderedPlace.ordinalOf(checkpoint)));
     }
 
     private TimerListing with(ListTimersRequest.Builder changed) {

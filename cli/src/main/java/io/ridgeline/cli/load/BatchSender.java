@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /// One thread calls it; the answers arrive on the client's thread.
 final class BatchSender {
     /// A dry run expects this version, so that the server checks everything, and writes nothing.
-    private static final Expect IMPOSSIBLE = Expect.version(Long.MAX_VALUE / 2);
+    static final Expect IMPOSSIBLE = Expect.version(Long.MAX_VALUE / 2);
 
     private static final Set<ErrorCode> ABOUT_AN_EVENT =
             Set.of(ErrorCode.INVALID_REQUEST, ErrorCode.TOO_LARGE, ErrorCode.SCHEMA_MISMATCH);
@@ -255,7 +255,7 @@ final class BatchSender {
         return DONE;
     }
 
-    private static boolean isAboutAnEvent(RidgelineException failure) {
+    static boolean isAboutAnEvent(RidgelineException failure) {
         return ABOUT_AN_EVENT.contains(failure.code())
                 || (failure.code() == ErrorCode.PERMISSION_DENIED
                         && failure.details().containsKey("stream"));

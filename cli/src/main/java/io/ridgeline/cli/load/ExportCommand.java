@@ -1,12 +1,14 @@
 package io.ridgeline.cli.load;
 
 import io.ridgeline.admin.input.InputEvent;
+import io.ridgeline.admin.input.TimerLine;
 import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.admin.json.JsonLines;
 import io.ridgeline.cli.command.ClientCommand;
 import io.ridgeline.cli.output.Progress;
 import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.EventIterator;
+import io.ridgeline.client.PendingTimer;
 import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.RidgelineException;
@@ -15,6 +17,7 @@ import io.ridgeline.client.StreamPage;
 import io.ridgeline.spi.storage.Condition;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 
 @Command(
@@ -22,7 +25,7 @@ import picocli.CommandLine.Command;
         description = "Print all events as JSON, with everything that 'import --exact' can keep.",
         footer = {
             "",
-            "Unlike 'read --all --json', it keeps the cluster order, and has a line for each stream whose events are all trimmed, or that has a tombstone. It needs the roles reader and operator. Stop the writers first."
+            "Unlike 'read --all --json', it keeps the cluster order, and has a line for each stream whose events are all trimmed, or that has a tombstone, and for each pending timer. It needs the roles reader and operator. Stop the writers first."
         })
 public final class ExportCommand extends ClientCommand {
     private static final int PAGE_STREAMS = 1_000;
@@ -46,7 +49,12 @@ public final class ExportCommand extends ClientCommand {
                 }
                 token = page.nextPageToken();
             } while (!token.isEmpty());
-            long lost = printEvents(client, lines, progress);
+            long lost;
+            try (EventIterator events =
+                    client.read(Source.all()).ordered().linearizable().iterator()) {
+                lost = printEvents(events, lines, progress);
+                printTimers(client, events.checkpoint(), lines, progress);
+            }
 
             // Last, since a tombstone also closes the metadata of its stream.
             progress.printing(() -> tombstones.forEach(lines::print));
@@ -78,20 +86,34 @@ public final class ExportCommand extends ClientCommand {
     }
 
     /// {@return the number of placeholders of lost events, which belong to no stream of a client}
-    private static long printEvents(RidgelineClient client, JsonLines lines, Progress progress) {
+    private static long printEvents(EventIterator events, JsonLines lines, Progress progress) {
         long lost = 0;
-        try (EventIterator events = client.read(Source.all()).ordered().linearizable().iterator()) {
-            while (events.hasNext()) {
-                RecordedEvent event = events.next();
-                if (event.type().equals(Condition.GIVEN_UP_TYPE)) {
-                    lost++;
-                } else {
-                    progress.printing(() -> lines.event(event));
-                    progress.add(1);
-                }
+        while (events.hasNext()) {
+            RecordedEvent event = events.next();
+            if (event.type().equals(Condition.GIVEN_UP_TYPE)) {
+                lost++;
+            } else {
+                progress.printing(() -> lines.event(event));
+                progress.add(1);
             }
         }
         return lost;
+    }
+
+    /// Prints the timers as they were at the end of the events, since they go on firing meanwhile.
+    private static void printTimers(
+            RidgelineClient client, String checkpoint, JsonLines lines, Progress progress) {
+        Stream<PendingTimer> timers;
+        try {
+            timers = client.timers().list().atCheckpoint(checkpoint).stream();
+        } catch (RidgelineException e) {
+            // A cluster has no timers until all of its nodes know them.
+            if (e.code() == ErrorCode.UPGRADE_REQUIRED) {
+                return;
+            }
+            throw e;
+        }
+        timers.forEach(timer -> progress.printing(() -> lines.print(TimerLine.of(timer))));
     }
 
     private static JsonFields end(StreamPage.Summary stream, String type) {

@@ -44,6 +44,7 @@ import picocli.CommandLine.Parameters;
                     + "events before it. So importing the same input again adds only new events, "
                     + "even if it has grown.",
             "The events of a stream keep their order. A stream that was trimmed before its export keeps its versions, which needs the right to trim.",
+            "The timers of an export are paused until 'ridgeline timer resume'.",
             "In an export of release 0.1, null means empty data or metadata. Import it with --from export-0.1.",
             "With --from, all events are read back and compared with the source. The password of a database can be in PGPASSWORD."
         })
@@ -284,6 +285,10 @@ public final class ImportCommand extends ClientCommand {
             if (result.skipped() > 0) {
                 fields.put("skipped", result.skipped());
             }
+            if (result.timers() + result.duplicateTimers() > 0) {
+                fields.put("pausedTimers", result.timers());
+                fields.put("duplicateTimers", result.duplicateTimers());
+            }
             if (check != null) {
                 fields.put("verified", check.events());
                 fields.put("checksum", check.checksum());
@@ -317,6 +322,12 @@ public final class ImportCommand extends ClientCommand {
                                                 result.transactions(),
                                                 seconds,
                                                 result.tally().done() / seconds)));
+        if (result.timers() + result.duplicateTimers() > 0) {
+            terminal.line(
+                    style.good("timers: ")
+                            + "%,d new, %,d already existed; imported timers are paused until you run 'ridgeline timer resume'"
+                                    .formatted(result.timers(), result.duplicateTimers()));
+        }
         if (check != null) {
             terminal.line(
                     style.good("verified: ")

@@ -5,6 +5,7 @@ import io.ridgeline.admin.input.EventSource;
 import io.ridgeline.admin.input.InputEvent;
 import io.ridgeline.admin.input.InputException;
 import io.ridgeline.admin.input.RepeatedLineCounter;
+import io.ridgeline.admin.input.TimerLine;
 import io.ridgeline.api.forms.ReservedNames;
 import io.ridgeline.cli.output.CommandTally;
 import io.ridgeline.cli.output.UserError;
@@ -52,6 +53,7 @@ public final class Importer {
     private final BatchSender sender;
     private final VersionKeeper versions;
     private final PlaceholderKeeper placeholders;
+    private final TimerSender timers;
 
     /// The ids and contents that a dry run has seen, which the cluster cannot compare.
     private final RepeatedLineCounter seen = RepeatedLineCounter.withinHeap();
@@ -99,11 +101,15 @@ public final class Importer {
     /// @param transactions the number of transactions
     /// @param duplicates the number of events that already existed
     /// @param skipped the number of placeholders in the input, which are left out
+    /// @param timers the number of timers that were set, paused
+    /// @param duplicateTimers the number of further timers, which had been set before
     public record Result(
             CommandTally tally,
             long transactions,
             long duplicates,
             long skipped,
+            long timers,
+            long duplicateTimers,
             List<String> warnings) {}
 
     /// Creates an import.
@@ -132,6 +138,14 @@ public final class Importer {
                         settings.dryRun() ? refusals : null);
         this.versions = new VersionKeeper(client, settings, this::refuse);
         this.placeholders = new PlaceholderKeeper(client, settings.dryRun());
+        this.timers =
+                new TimerSender(
+                        client,
+                        settings.dryRun(),
+                        refusal -> {
+                            events++;
+                            refuse(refusal);
+                        });
     }
 
     /// Imports all events.
@@ -152,6 +166,7 @@ public final class Importer {
                 }
             }
             finishPart();
+            timers.drain();
             versions.await();
         } catch (InputException e) {
             throw failure("INVALID_INPUT", e.line(), String.valueOf(e.getMessage()));
@@ -167,6 +182,8 @@ public final class Importer {
                 transactions,
                 sender.duplicates() + repeatedInDryRun,
                 skipped,
+                timers.set(),
+                timers.duplicates(),
                 warnings());
     }
 
@@ -183,7 +200,13 @@ public final class Importer {
         String type = line.event().type();
         // A stream can get a tombstone before its first event.
         long versionMin = type.equals(InputEvent.TOMBSTONE) ? -1 : 0;
-        if (line.version() < versionMin && (settings.isExact() || InputEvent.isEndType(type))) {
+        if (type.equals(TimerLine.TYPE)) {
+            // If somebody resumes the timer, its event must follow the imported ones.
+            finishPart();
+            versions.await();
+            timers.send(line);
+        } else if (line.version() < versionMin
+                && (settings.isExact() || InputEvent.isEndType(type))) {
             events++;
             refuse(
                     new InputException(
