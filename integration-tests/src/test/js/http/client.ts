@@ -31,6 +31,13 @@ const claimed = await api.POST('/v1/transactions', {
 });
 assert.equal(claimed.data?.duplicate, false);
 
+const timer = { path: { ...path, name: 'payment' } };
+await api.PUT('/v1/streams/{stream}/timers/{name}', { params: timer, body: { type: 'PaymentDue', delaySeconds: 86_400 } });
+const pending = await api.GET('/v1/streams/{stream}/timers', { params: { path } });
+assert.deepEqual(pending.data?.timers.map((each) => each.name), ['payment']);
+const cancelled = await api.POST('/v1/transactions', { body: { timers: [{ ...timer.path, cancel: true }] } });
+assert.equal(cancelled.data?.duplicate, false);
+
 const group = 'typed';
 await api.PUT('/v1/groups/{group}', { params: { path: { group } }, body: { mode: 'shared', ...path } });
 const joined = await api.POST('/v1/groups/{group}/members', { params: { path: { group } } });

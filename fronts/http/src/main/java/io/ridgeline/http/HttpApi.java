@@ -3,6 +3,7 @@ package io.ridgeline.http;
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.front.ClientPool;
 import io.ridgeline.http.append.AppendRoutes;
+import io.ridgeline.http.append.TimerRoutes;
 import io.ridgeline.http.erasure.ErasureRoutes;
 import io.ridgeline.http.exchange.Exchange;
 import io.ridgeline.http.exchange.MediaTypes;
@@ -79,6 +80,7 @@ final class HttpApi {
         browsers = new BrowserPolicy(node, access);
         Places places = new Places(node);
         routes.addAll(new AppendRoutes(config, places).routes());
+        routes.addAll(TimerRoutes.routes());
         routes.addAll(new ReadRoutes(places).routes());
         routes.add(new ListRoute(clients).route());
         routes.addAll(ErasureRoutes.routes());

@@ -644,7 +644,7 @@ class AccessMatrixIT {
                 rows,
                 Audience.READERS_AND_OPERATORS_OF_THE_STREAM,
                 "POST /console/api",
-                "group create-group");
+                "group create-group timers");
         put(
                 rows,
                 Audience.READERS_OF_THE_STREAM,
@@ -748,11 +748,11 @@ class AccessMatrixIT {
                 rows,
                 Audience.WRITERS_OF_THE_STREAM,
                 "",
-                "appendToStream appendEvents appendTransaction putStreamMetadata");
+                "appendToStream appendEvents appendTransaction putStreamMetadata setTimer cancelTimer");
         put(rows, Audience.TRIMMERS_OF_THE_STREAM, "", "trimStream");
         put(rows, Audience.ERASERS_OF_THE_STREAM, "", "erase");
         put(rows, Audience.ERASERS_AND_OPERATORS, "", "getErasureReceipt");
-        put(rows, Audience.READERS_AND_OPERATORS_OF_THE_STREAM, "", "createGroup");
+        put(rows, Audience.READERS_AND_OPERATORS_OF_THE_STREAM, "", "createGroup listTimers");
         String event = "{'stream':'foreign-http','type':'Happened'}";
         Map<String, String> bodies =
                 Map.of(
@@ -764,6 +764,8 @@ class AccessMatrixIT {
                         "{'events':[" + event + "]}",
                         "putStreamMetadata",
                         "{}",
+                        "setTimer",
+                        "{'type':'Happened','delaySeconds':86400}",
                         "createGroup",
                         "{'stream':'foreign-http'}",
                         "joinGroup",

@@ -79,7 +79,7 @@ public final class AppendRoutes {
     /// @param isTagged whether the response has the entity tag of the only stream
     private Future<?> commit(Exchange exchange, Future<Transaction> received, boolean isTagged) {
         return received.compose(transaction -> {
-            if (transaction.eventCount() == 0) {
+            if (transaction.isEmpty()) {
                 exchange.reply().send(204);
                 return Future.succeededFuture();
             }

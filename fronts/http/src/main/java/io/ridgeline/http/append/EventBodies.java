@@ -26,7 +26,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Instant;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -46,7 +46,7 @@ final class EventBodies {
     private static final int OVERHEAD_BYTES = 256 << 10;
 
     private static final int BUFFER_BYTES_MAX = 8 << 10;
-    private static final int CONDITIONS_CHARS_MAX = 256 << 10;
+    private static final int ARRAY_CHARS_MAX = 256 << 10;
     private static final int ATTRIBUTES_MAX = 256;
 
     private final AppendLimits limits;
@@ -140,7 +140,7 @@ final class EventBodies {
         }
     }
 
-    /// Receives an object with events and conditions.
+    /// Receives an object with events, timers and conditions.
     Future<Transaction> transaction(Exchange exchange, Transaction transaction) {
         MediaTypes.require(exchange.request(), List.of(MediaTypes.JSON));
         return exchange.body(
@@ -148,27 +148,30 @@ final class EventBodies {
     }
 
     private void addObject(ByteBuf body, Transaction transaction) throws IOException {
-        List<JsonValue> conditions = new ArrayList<>();
+        Map<String, JsonValue> arrays = new HashMap<>();
         try (JsonSource source = parser(body, null, transaction)) {
             source.readObject(
                     "events",
                     event -> add(transaction, addressOf(event), event.event()),
                     (name, json) -> {
-                        if (!name.equals("conditions")) {
+                        if (!name.equals("conditions") && !name.equals("timers")) {
                             throw Problem.invalid(
-                                    name, "is not a known field; there are events, conditions");
-                        } else if (!conditions.isEmpty()) {
+                                    name,
+                                    "is not a known field; there are events, conditions, timers");
+                        } else if (arrays.containsKey(name)) {
                             throw Problem.invalid(name, "appears twice");
-                        } else if (json.length() > CONDITIONS_CHARS_MAX) {
-                            throw tooLarge(
-                                    name, "more than " + CONDITIONS_CHARS_MAX + " characters");
+                        } else if (json.length() > ARRAY_CHARS_MAX) {
+                            throw tooLarge(name, "more than " + ARRAY_CHARS_MAX + " characters");
                         }
-                        conditions.add(JsonValue.parse(name, json.equals("null") ? "[]" : json));
+                        arrays.put(name, JsonValue.parse(name, json.equals("null") ? "[]" : json));
                     });
         }
-        for (JsonValue array : conditions) {
-            array.elements().forEach(condition -> Conditions.add(condition, transaction));
-        }
+        elements(arrays.get("conditions")).forEach(each -> Conditions.add(each, transaction));
+        elements(arrays.get("timers")).forEach(each -> TimerBodies.add(each, transaction));
+    }
+
+    private static List<JsonValue> elements(@Nullable JsonValue array) {
+        return array == null ? List.of() : array.elements();
     }
 
     private JsonSource parser(ByteBuf body, @Nullable StreamAddress target, Transaction transaction)
@@ -214,7 +217,7 @@ final class EventBodies {
             String cause = "line " + e.line() + ": " + e.getMessage();
             throw e.isTooLarge() ? tooLarge("body", cause) : Problem.invalid("body", cause);
         }
-        if (transaction.eventCount() == 0 && !mayBeEmpty) {
+        if (transaction.isEmpty() && !mayBeEmpty) {
             throw Problem.invalid(
                     "body",
                     "has no events; send at least one, such as {\"type\": \"Placed\", \"data\": {}}");

@@ -6,6 +6,7 @@ import io.ridgeline.api.forms.Ids;
 import io.ridgeline.api.forms.Micros;
 import io.ridgeline.api.v1.AppendAcrossRequest;
 import io.ridgeline.api.v1.AppendAcrossResponse;
+import io.ridgeline.api.v1.AppendCondition;
 import io.ridgeline.api.v1.AppendRequest;
 import io.ridgeline.api.v1.AppendResponse;
 import io.ridgeline.api.v1.Consistency;
@@ -15,6 +16,7 @@ import io.ridgeline.api.v1.NewEvent;
 import io.ridgeline.api.v1.PartitionPosition;
 import io.ridgeline.api.v1.SetStreamMetadataRequest;
 import io.ridgeline.api.v1.Tag;
+import io.ridgeline.api.v1.TimerChange;
 import io.ridgeline.client.EventData;
 import io.ridgeline.http.exchange.Exchange;
 import io.ridgeline.http.exchange.Problem;
@@ -32,7 +34,7 @@ import java.util.UUID;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The events and conditions of one request, by partition key.
+/// The events, timers and conditions of one request, by partition key.
 final class Transaction {
 
     private final Exchange exchange;
@@ -41,13 +43,14 @@ final class Transaction {
     private final Map<String, AppendRequest.Builder> parts = new LinkedHashMap<>();
     private final List<UUID> eventIds = new ArrayList<>();
     private Supplier<Future<?>> preparation = Future::succeededFuture;
+    private boolean hasTimers;
 
     /// Null unless the events are CloudEvents.
     private @Nullable ResentCloudEvents cloudEvents;
 
     /// The outcome of a transaction.
     ///
-    /// @param parts the results of the parts with events, by partition key
+    /// @param parts the results of the parts with events or timers, by partition key
     record Result(List<UUID> eventIds, Map<String, AppendResponse> parts) {
         boolean isDuplicate() {
             return parts.values().stream().allMatch(AppendResponse::getDuplicate);
@@ -97,6 +100,10 @@ final class Transaction {
         return eventIds.size();
     }
 
+    boolean isEmpty() {
+        return eventIds.isEmpty() && !hasTimers;
+    }
+
     AppendRequest.Builder part(String partitionKey) {
         return parts.computeIfAbsent(
                 partitionKey, key -> AppendRequest.newBuilder().setPartitionKey(key));
@@ -122,6 +129,21 @@ final class Transaction {
         if (cloudEvents != null) {
             cloudEvents.add(target.partitionKey(), message.build());
         }
+    }
+
+    /// Adds a timer, after all events. Beside events, the store derives a missing id from theirs,
+    /// so a request that is safe to repeat stays so.
+    void add(StreamAddress target, TimerChange.Builder timer) {
+        AppendRequest.Builder part = part(target.partitionKey());
+        if (part.getTimersCount() == 0) {
+            part.addConditionsBuilder()
+                    .setTimersSupported(AppendCondition.TimersSupported.getDefaultInstance());
+        }
+        if (timer.getId().isEmpty() && part.getEventsCount() == 0) {
+            timer.setId(Ids.encode(nextId(target.partitionKey())));
+        }
+        part.addTimers(timer.setStream(target.stream()));
+        hasTimers = true;
     }
 
     /// Sets a step that completes the conditions once the body has arrived.
