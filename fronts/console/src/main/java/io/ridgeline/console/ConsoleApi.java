@@ -77,6 +77,7 @@ final class ConsoleApi {
                 case "subscribers" -> call.start(queries, ClusterQueries::subscribers);
                 case "groups" -> call.start(queries, GroupQueries::groups);
                 case "group" -> call.start(queries, GroupQueries::group);
+                case "timers" -> call.start(queries, TimerQueries::timers);
                 case "audit" -> call.start(queries, ClusterQueries::audit);
                 case "streams" -> call.start(reads, EventQueries::streams);
                 case "events" -> call.start(reads, EventQueries::events);

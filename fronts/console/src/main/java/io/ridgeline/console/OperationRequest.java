@@ -14,6 +14,8 @@ import io.ridgeline.admin.Recovery;
 import io.ridgeline.admin.Rejoin;
 import io.ridgeline.admin.ReplicaChange;
 import io.ridgeline.admin.Skip;
+import io.ridgeline.admin.TimerEnd;
+import io.ridgeline.admin.TimerResumption;
 import io.ridgeline.admin.Transfer;
 import io.ridgeline.admin.Upgrade;
 import io.ridgeline.admin.Verification;
@@ -83,6 +85,9 @@ final class OperationRequest {
             case "group-reset" ->
                     report(GroupReset.plan(context, group(), parameters.groupStart()).run(context));
             case "group-delete" -> report(GroupDeletion.plan(context, group()).run(context));
+            case "timer-cancel" -> endTimer(false);
+            case "timer-fire" -> endTimer(true);
+            case "timer-resume" -> report(TimerResumption.run(context));
             // A page cannot tell whether a download is safely on disk, so it deletes no last
             // copies.
             case "rejoin" ->
@@ -189,6 +194,20 @@ final class OperationRequest {
                     "the parked streams have changed; repeat the dry run");
         }
         report(plan.run(context));
+    }
+
+    /// The id keeps a stale page from ending a later timer with the same name.
+    private void endTimer(boolean fires) {
+        TimerEnd end =
+                TimerEnd.plan(
+                                context,
+                                parameters.text("stream"),
+                                parameters.text("key"),
+                                parameters.text("name"),
+                                parameters.id("id"),
+                                fires)
+                        .run(context);
+        (end.changes() ? steps : problems).add(end.describe());
     }
 
     private ParkedSelection parkedStreams() {

@@ -21,6 +21,7 @@ import io.ridgeline.client.RetentionRule;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.SchemaDefinition;
 import io.ridgeline.client.Source;
+import io.ridgeline.client.TimerChange;
 import io.ridgeline.client.projection.ReadModel;
 import io.ridgeline.it.process.Browser;
 import io.ridgeline.it.process.Cli;
@@ -695,5 +696,53 @@ class ApplicationConsoleIT {
             browser.awaitText("#parked", "No event is parked.");
         }
         client.groups().delete("mail", false);
+    }
+
+    @Test
+    void timersAreListedFiredCancelledAndResumed() {
+        Instant later = Instant.parse("2100-01-01T00:00:00Z");
+        client.append("shop-timed")
+                .event("Placed", "{}")
+                .timer("payment", later, "PaymentDue")
+                .timer(MARKUP, later.plusSeconds(60), MARKUP)
+                .send();
+        client.append("imported")
+                .timer(TimerChange.at("late", Instant.EPOCH, "Reminded").paused())
+                .send();
+
+        Browser browser = open(reader, "events?stream=shop-timed");
+        browser.awaitText("#timers", "payment", "PaymentDue", MARKUP);
+        browser.screenshot("stream-timers");
+        browser.press("nav [href$=timers]");
+        browser.awaitCount(ROWS, 2);
+        assertThat(browser.texts("main button[name^=timer-]")).isEmpty();
+
+        open(admin, "timers?stream=shop-timed").awaitCount(ROWS, 2);
+        browser.press("[name=timer-fire]");
+        browser.awaitText(
+                "#outcome", "Dry run", "timer payment of shop-timed appends PaymentDue now");
+        browser.screenshot("timers");
+        assertThat(client.timers().pending("shop-timed")).hasSize(2);
+        confirm(browser);
+        browser.awaitCount(ROWS, 1);
+
+        browser.press("[name=timer-cancel]");
+        browser.awaitText("#outcome", "Dry run", MARKUP);
+        client.append("shop-timed").timer(MARKUP, later, "Replaced").send();
+        browser.type("#understood", " ");
+        browser.press("#execute");
+        browser.awaitText("#outcome", "is not pending");
+        browser.awaitText(ROWS, "Replaced");
+        browser.press("[name=timer-cancel]");
+        confirm(browser);
+        browser.awaitText("main", "No timers found.");
+        assertThat(client.read(Source.stream("shop-timed")).stream().map(RecordedEvent::type))
+                .containsExactly("Placed", "PaymentDue");
+
+        open(admin, "timers?due=true").awaitText(ROWS, "imported", "due", "paused");
+        browser.press("[name=timer-resume]");
+        confirm(browser);
+        patiently().until(() -> client.read(Source.stream("imported")).first().isPresent());
+        open(admin, "audit").awaitText("main", "Fire timer", "Cancel timer", "Resume timers");
     }
 }

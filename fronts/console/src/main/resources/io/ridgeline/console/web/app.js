@@ -20,6 +20,7 @@ import { partitions } from './views/partitions.js';
 import { schemas } from './views/schemas.js';
 import { streams } from './views/streams.js';
 import { subscribers } from './views/subscribers.js';
+import { timers } from './views/timers.js';
 
 const THEME = 'ridgeline-theme';
 
@@ -37,8 +38,8 @@ let isUpdateDue = false;
 function allowedViews() {
   const { mayRead, mayOperate, mayErase } = session;
   return mayOperate
-    ? { overview, partitions, subscribers, groups, streams, ...(mayRead && { events }), schemas, operations, erasure, audit }
-    : { ...(mayRead && { events, streams, groups }), ...(mayErase && { erasure }), ...((mayRead || mayErase) && { schemas }), overview: members };
+    ? { overview, partitions, subscribers, groups, streams, ...(mayRead && { events }), timers, schemas, operations, erasure, audit }
+    : { ...(mayRead && { events, streams, groups, timers }), ...(mayErase && { erasure }), ...((mayRead || mayErase) && { schemas }), overview: members };
 }
 
 /** Returns the views that only links lead to. */

@@ -1,9 +1,10 @@
-// The versions, the retention and the metadata of a stream, beside its events.
+// The versions, the retention, the metadata and the timers of a stream, beside its events.
 import { html, nothing } from './template.js';
 import { load } from './api.js';
 import { content } from './content.js';
 import { count, counted } from './format.js';
 import { badge, errorNotice, facts, link, placeholder } from './widgets.js';
+import { timersOfStream } from './views/timers.js';
 
 /** @import { Content, Context, Loaded } from './types.js' */
 /** @typedef {{maxAgeSeconds: number | null, maxCount: number | null}} Limits */
@@ -27,6 +28,7 @@ export function streamPanel(context) {
   const { session, parameters: { stream, key = '' } } = context;
   /** @type {Loaded<Details>} */
   const found = load('stream', { stream, key }, context);
+  const timers = timersOfStream(context);
   return () => html`
     <aside id="stream" class="card" aria-label="Stream">
       <div class="heading">
@@ -36,6 +38,7 @@ export function streamPanel(context) {
       ${errorNotice(found.error)}
       ${found.answer ? details(found.answer) : nothing}
       ${found.answer || found.error ? nothing : placeholder('Loading…')}
+      ${timers()}
     </aside>`;
 }
 
