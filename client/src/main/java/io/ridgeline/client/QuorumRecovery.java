@@ -196,6 +196,9 @@ public final class QuorumRecovery {
     /// Reads the events that a fenced replica has and the recovered partition lacks. Some of them
     /// may never have been acknowledged. Needs the role `admin`.
     ///
+    /// A timer that the replica has set since the fork, and that is pending there, comes as an
+    /// event of the type `$timer`, which `ridgeline import` takes. Cancellations are left out.
+    ///
     /// @param partition the number of the partition; the system partition has no such events
     /// @param node the node of the replica
     /// @param sink receives the events in their order

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonToken;
 import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.admin.json.JsonText;
 import io.ridgeline.admin.json.TimerJson;
+import io.ridgeline.api.forms.ReservedNames;
 import io.ridgeline.client.EventData;
 import io.ridgeline.client.PendingTimer;
 import io.ridgeline.client.Tag;
@@ -18,9 +19,6 @@ import java.util.Set;
 /// The line of an export for a pending timer. It has the form of an event, so that tools which
 /// select or change events by stream or tag treat their timers alike.
 public final class TimerLine {
-    /// The type of the line.
-    public static final String TYPE = "$timer";
-
     private static final Set<String> FIELDS = Set.of("name", "type", "dueAt");
 
     private TimerLine() {}
@@ -31,7 +29,7 @@ public final class TimerLine {
                 new JsonFields()
                         .put("id", timer.id())
                         .put("stream", timer.stream())
-                        .put("type", TYPE)
+                        .put("type", ReservedNames.TIMER_TYPE)
                         .put(
                                 "data",
                                 new JsonFields()
@@ -41,7 +39,7 @@ public final class TimerLine {
         return TimerJson.withEventFields(line, timer).put("partitionKey", timer.partitionKey());
     }
 
-    /// {@return the timer in a line of this type}
+    /// {@return the timer in a line of the type [ReservedNames#TIMER_TYPE]}
     ///
     /// @throws InputException if the line is not valid
     public static TimerChange parse(InputEvent line) {

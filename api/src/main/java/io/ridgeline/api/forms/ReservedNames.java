@@ -39,6 +39,9 @@ public final class ReservedNames {
     /// The type of the trimmed events with which an import keeps the versions of a stream.
     public static final String TRIMMED_BEFORE_IMPORT_TYPE = "TrimmedBeforeImport";
 
+    /// The type with which exports mark a pending timer.
+    public static final String TIMER_TYPE = "$timer";
+
     /// The label in which the group of a projection has the name of that.
     public static final String PROJECTION_LABEL = "projection";
 

@@ -5,7 +5,6 @@ import io.ridgeline.admin.input.EventSource;
 import io.ridgeline.admin.input.InputEvent;
 import io.ridgeline.admin.input.InputException;
 import io.ridgeline.admin.input.RepeatedLineCounter;
-import io.ridgeline.admin.input.TimerLine;
 import io.ridgeline.api.forms.ReservedNames;
 import io.ridgeline.cli.output.CommandTally;
 import io.ridgeline.cli.output.UserError;
@@ -200,7 +199,7 @@ public final class Importer {
         String type = line.event().type();
         // A stream can get a tombstone before its first event.
         long versionMin = type.equals(InputEvent.TOMBSTONE) ? -1 : 0;
-        if (type.equals(TimerLine.TYPE)) {
+        if (type.equals(ReservedNames.TIMER_TYPE)) {
             // If somebody resumes the timer, its event must follow the imported ones.
             finishPart();
             versions.await();

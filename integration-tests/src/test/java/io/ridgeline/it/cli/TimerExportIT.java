@@ -173,6 +173,24 @@ class TimerExportIT {
     }
 
     @Test
+    void aTimerThatFiresBetweenTwoCopiesHasOneEvent() {
+        source.client
+                .append("between")
+                .timer(TimerChange.at("t", Instant.EPOCH, "Once").paused())
+                .send();
+        assertThat(target.load(source.cli.run("export").out()).exit()).isZero();
+        source.cli.json("timer", "fire", "between", "t", "--yes");
+        assertThat(target.load(source.cli.run("export").out()).exit()).isZero();
+
+        target.client.timers().resume();
+
+        Awaitility.await()
+                .atMost(PATIENCE)
+                .until(() -> target.client.timers().pending("between").isEmpty());
+        assertThat(target.types("between")).containsExactly("Once");
+    }
+
+    @Test
     void invalidTimersAreNamedByTheirLines() {
         String lines =
                 """

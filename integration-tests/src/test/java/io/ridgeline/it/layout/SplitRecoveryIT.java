@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ridgeline.api.v1.GetStatusResponse;
 import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.LayoutChange;
+import io.ridgeline.client.PendingTimer;
 import io.ridgeline.client.Position;
 import io.ridgeline.client.QuorumRecovery;
 import io.ridgeline.client.RecordedEvent;
@@ -14,6 +15,7 @@ import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.RidgelineException;
 import io.ridgeline.client.SchemaDefinition;
 import io.ridgeline.client.Source;
+import io.ridgeline.client.TimerChange;
 import io.ridgeline.it.process.Cli;
 import io.ridgeline.it.process.LocalCluster;
 import io.ridgeline.it.process.TestEnvironment;
@@ -84,6 +86,11 @@ class SplitRecoveryIT {
                                     "AfterRecovery in the parent",
                                     "InChild in a child");
                 }
+                assertThat(client.timers().pending(STREAM))
+                        .singleElement()
+                        .returns("\"kept\"", PendingTimer::name)
+                        .returns("7", timer -> timer.tags().getFirst().value())
+                        .returns(true, PendingTimer::isPaused);
                 assertPositionsInTheOldChildrenAreRefused(client);
                 assertThat(cluster.logs()).doesNotContain("internal error");
             });
@@ -118,7 +125,13 @@ class SplitRecoveryIT {
         client.operations().changeLayout(LayoutChange.split(0));
         AWAIT.until(() ->
                 client.append(STREAM + "-probe").event("Probed", "{}").send().partition() > 0);
-        client.append(STREAM).event("InChild", "{}").send();
+        Duration delay = Duration.ofDays(30);
+        client.append(STREAM)
+                .event("InChild", "{}")
+                .timer(TimerChange.after("\"kept\"", delay, "Due").withTag("user", "7"))
+                .timer("cancelled", delay, "Due")
+                .send();
+        client.append(STREAM).cancelTimer("cancelled").send();
         client.schemas().register("Count", SchemaDefinition.jsonSchema("{}"));
     }
 

@@ -4,6 +4,7 @@ import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.v1.ExportReplicaResponse;
 import io.ridgeline.engine.query.HiddenEvents;
 import io.ridgeline.engine.state.PartitionStatus;
+import io.ridgeline.engine.timer.TimerRecord;
 import io.ridgeline.runtime.access.InternalStreams;
 import io.ridgeline.runtime.command.CommandRefusals;
 import io.ridgeline.runtime.refusal.RefusedException;
@@ -24,7 +25,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
 
-/// Reads a page of the events of a fenced replica.
+/// Reads a page of the events and pending timers of a fenced replica.
 ///
 /// Events above its watermark are included: the lost coordinator may have acknowledged them.
 final class ReplicaExport {
@@ -60,6 +61,7 @@ final class ReplicaExport {
             if (ofErasures) {
                 return new ErasureExport(reader, lastIndex).firstFrom(fromSequence);
             }
+            TimerExport timers = new TimerExport(reader, lastIndex);
             long next = fromSequence;
             // An empty response ends the export, so pages of trimmed events are passed over.
             while (out.length() == 0) {
@@ -74,8 +76,15 @@ final class ReplicaExport {
                     Transaction transaction = entry.transaction();
                     Events events = transaction.events();
                     while (out.length() < PAGE_BYTES && events.next()) {
-                        if (events.sequence() >= next
-                                && !InternalStreams.isUnlisted(events.stream())) {
+                        if (events.sequence() < next) {
+                            continue;
+                        }
+                        TimerRecord timer = TimerRecord.of(partition.id(), transaction, events);
+                        if (timer != null && timers.isPending(timer)) {
+                            out.sized(
+                                    ExportReplicaResponse.EVENTS_FIELD_NUMBER,
+                                    TimerExport.asEvent(timer).toByteArray());
+                        } else if (!InternalStreams.isUnlisted(events.stream())) {
                             trimmed.show(transaction, events, writer, () -> true);
                         }
                     }
