@@ -130,7 +130,7 @@
             <groups>
               <group>
                 <title>Applications</title>
-                <packages>io.ridgeline.client.typed:io.ridgeline.client.projection:io.ridgeline.client.testing:io.ridgeline.client.micrometer</packages>
+                <packages>io.ridgeline.client.typed:io.ridgeline.client.projection:io.ridgeline.client.process:io.ridgeline.client.testing:io.ridgeline.client.micrometer</packages>
               </group>
               <group>
                 <title>Connection, plain events and operations</title>

@@ -130,10 +130,37 @@ public final class Aggregates<S> {
     /// @throws RidgelineException if it failed for another reason
     public CommandResult<S> execute(
             String stream, String partitionKey, Function<S, List<EventData>> decide) {
-        Source.OneStream source = sourceOf(stream, partitionKey);
+        return runInTurn(
+                sourceOf(stream, partitionKey),
+                state -> new EventsAndTimers(decide.apply(state), List.of()),
+                command);
+    }
+
+    /// Runs a command on a stream under its [default key][Builder#partitionKey], like
+    /// [#executeWithTimers(String, String, Function)].
+    ///
+    /// @return the new state and events
+    public CommandResult<S> executeWithTimers(String stream, Function<S, EventsAndTimers> decide) {
+        return executeWithTimers(stream, "", decide);
+    }
+
+    /// Runs a command that also sets or cancels timers of its stream, like [#execute(String,
+    /// String, Function)]. If a timer fires before the append, the command decides again. A repeat
+    /// of a command with an [id][#withCommandId] changes no timer, even if the command has no
+    /// events.
+    ///
+    /// @param partitionKey the key that the stream is written with; empty for the default
+    /// @return the new state and events
+    public CommandResult<S> executeWithTimers(
+            String stream, String partitionKey, Function<S, EventsAndTimers> decide) {
+        return runInTurn(sourceOf(stream, partitionKey), decide, CommandId.withTimers(command));
+    }
+
+    private CommandResult<S> runInTurn(
+            Source.OneStream source, Function<S, EventsAndTimers> decide, @Nullable CommandId id) {
         try (TurnLocks<Source>.Ticket turn = turns.join(List.of(source))) {
             turn.await();
-            return run(source, decide);
+            return run(source, decide, id);
         }
     }
 
@@ -142,33 +169,34 @@ public final class Aggregates<S> {
         states.clearCache();
     }
 
-    private CommandResult<S> run(Source.OneStream source, Function<S, List<EventData>> decide) {
+    private CommandResult<S> run(
+            Source.OneStream source, Function<S, EventsAndTimers> decide, @Nullable CommandId id) {
         KnownAggregate<S> seen = states.recent(source);
         boolean isLatest = false;
         for (int attempt = 1; ; isLatest = true) {
             Decision<S> decision = new Decision<>(seen.state(), decide, evolve, event -> true);
             if (decision.events().isEmpty()) {
-                // No append checks the version of this decision.
+                // Only an append with events checks for erasures, trims and skips.
                 KnownAggregate<S> latest = isLatest ? seen : states.latest(source, seen);
-                if (latest.hasSameEvents(seen)) {
-                    boolean isRepeat = decision.isRefusedRepeat(client, source, command);
+                if (!latest.hasSameEvents(seen)) {
+                    seen = latest;
+                    continue;
+                } else if (decision.isEmpty()) {
+                    boolean isRepeat = decision.isRefusedRepeat(client, source, id);
                     return withoutEvents(isRepeat ? states.latest(source, latest) : latest);
                 }
-                seen = latest;
-                continue;
             }
             Append append = client.append(source.stream()).partitionKey(source.partitionKey());
-            append.expect(Expect.version(seen.version())).expectRevision(seen.revision());
-            AppendedEvents.addTimed(
-                    command == null
-                            ? decision.events()
-                            : command.identify(source, decision.events()),
-                    append);
+            append.expect(Expect.version(seen.version()));
+            if (!decision.events().isEmpty()) {
+                append.expectRevision(seen.revision());
+            }
+            decision.addTo(append, source, id);
             AppendResult result;
             try {
                 result = append.send();
             } catch (EventIdConflictException e) {
-                if (command == null) {
+                if (id == null) {
                     throw e;
                 }
                 // An earlier attempt has taken effect with other events.
@@ -215,11 +243,14 @@ public final class Aggregates<S> {
             AppendResult result) {
         if (result.isDuplicate()) {
             // The nodes have checked no condition, so the state may be outdated in any way.
-            boolean isAtSameVersions = recorded.get(0).version() == seen.version() + 1;
+            boolean isAtSameVersions =
+                    !recorded.isEmpty() && recorded.get(0).version() == seen.version() + 1;
             return new CommandResult<>(
                     states.latest(source, seen).aggregate(),
                     isAtSameVersions ? recorded : List.of(),
                     Optional.of(result));
+        } else if (recorded.isEmpty()) {
+            return new CommandResult<>(seen.aggregate(), recorded, Optional.of(result));
         }
         S state = decision.stateAfter(recorded);
         states.appended(source, seen, state, recorded);

@@ -25,6 +25,10 @@ final class AppendedEvents {
     /// @param events all events of the append, each with its time
     static List<RecordedEvent> of(
             Source.OneStream stream, List<EventData> events, AppendResult result) {
+        if (result.streams().isEmpty()) {
+            // The append, or the earlier attempt that it repeats, had only timers.
+            return List.of();
+        }
         List<RecordedEvent> recorded = new ArrayList<>(events.size());
         long firstVersion = result.lastVersion() + 1 - events.size();
         for (EventData event : events) {

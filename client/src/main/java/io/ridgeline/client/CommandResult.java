@@ -10,7 +10,7 @@ import java.util.Optional;
 /// @param events the events that the command has appended, as a read returns them; none if it
 ///   decided on none, or if an earlier call has appended the same events
 /// @param append the result of the append, whose position others can wait for; empty if the command
-///   decided on no events
+///   decided on no events and no timers
 public record CommandResult<S>(
         Aggregate<S> aggregate, List<RecordedEvent> events, Optional<AppendResult> append) {
     /// Copies the list.

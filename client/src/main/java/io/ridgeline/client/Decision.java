@@ -14,6 +14,7 @@ final class Decision<S> {
     private final Predicate<EventData> isApplied;
     private S state;
     private List<EventData> events = List.of();
+    private List<TimerChange> timers = List.of();
     private @Nullable RuntimeException refusal;
 
     /// Calls the decision.
@@ -21,20 +22,21 @@ final class Decision<S> {
     /// @param isApplied whether a new event belongs to the state
     Decision(
             S seen,
-            Function<S, List<EventData>> decide,
+            Function<S, EventsAndTimers> decide,
             BiFunction<S, RecordedEvent, S> evolve,
             Predicate<EventData> isApplied) {
         this.evolve = evolve;
         this.isApplied = isApplied;
         state = seen;
         try {
-            List<EventData> decided = decide.apply(seen);
+            EventsAndTimers decided = decide.apply(seen);
             if (evolve instanceof TypedFold<S> typed) {
-                for (EventData event : decided) {
+                for (EventData event : decided.events()) {
                     state = isApplied.test(event) ? typed.applyUnsent(state, event) : state;
                 }
             }
-            events = decided;
+            events = decided.events();
+            timers = decided.timers();
         } catch (RuntimeException e) {
             refusal = e;
         }
@@ -43,6 +45,24 @@ final class Decision<S> {
     /// {@return the events to append; none for a refusal}
     List<EventData> events() {
         return events;
+    }
+
+    /// {@return whether there is nothing to append, as after a refusal}
+    boolean isEmpty() {
+        return events.isEmpty() && timers.isEmpty();
+    }
+
+    /// Adds the events and the timers to an append, with the ids of the command if it has one.
+    void addTo(Append append, Source.OneStream source, @Nullable CommandId command) {
+        AppendedEvents.addTimed(
+                command == null ? events : command.identify(source, events), append);
+        for (int i = 0; i < timers.size(); i++) {
+            // Beside events, the ids of timers follow from the first one.
+            append.timer(
+                    command == null || !events.isEmpty()
+                            ? timers.get(i)
+                            : command.identify(source, timers.get(i), i));
+        }
     }
 
     /// {@return whether the decision has refused a command that has already taken effect} A repeat

@@ -10,7 +10,7 @@ import java.util.Optional;
 /// @param events the events of the decision, as a read returns them. If the append is a
 ///   [duplicate][AppendResult#isDuplicate], their times and trace contexts are those of this call
 /// @param append the result of the append, whose position others can wait for; empty if the command
-///   decided on no events
+///   decided on no events and no timers
 public record DecisionResult<S>(
         S state, List<RecordedEvent> events, Optional<AppendResult> append) {
     /// Copies the list.

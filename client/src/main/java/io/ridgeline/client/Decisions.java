@@ -89,6 +89,29 @@ public final class Decisions<S> {
     /// @throws RidgelineException if it failed for another reason
     public DecisionResult<S> execute(
             Query query, String stream, Function<S, List<EventData>> decide) {
+        return runInTurn(
+                query,
+                stream,
+                state -> new EventsAndTimers(decide.apply(state), List.of()),
+                command);
+    }
+
+    /// Runs a command that also sets or cancels timers of its stream, like [#execute]. The event of
+    /// a timer counts for a query only if it matches, so give the timer the query's tags. A repeat
+    /// of a command with an [id][#withCommandId] changes no timer, even if the command has no
+    /// events.
+    ///
+    /// @return the new state and events
+    public DecisionResult<S> executeWithTimers(
+            Query query, String stream, Function<S, EventsAndTimers> decide) {
+        return runInTurn(query, stream, decide, CommandId.withTimers(command));
+    }
+
+    private DecisionResult<S> runInTurn(
+            Query query,
+            String stream,
+            Function<S, EventsAndTimers> decide,
+            @Nullable CommandId id) {
         Source.OneStream target = (Source.OneStream) Source.stream(stream, partitionKey);
         try (TurnLocks<String>.Ticket turn = client.decisionTurns().join(turnKeysOf(query))) {
             // The long read needs no turn.
@@ -96,7 +119,11 @@ public final class Decisions<S> {
             // Turns only save attempts, so a decision that hangs must not stop the others.
             turn.await(client.timeout());
             return run(
-                    query, target, turn.followsAnother() ? read(query, seen, false) : seen, decide);
+                    query,
+                    target,
+                    turn.followsAnother() ? read(query, seen, false) : seen,
+                    decide,
+                    id);
         }
     }
 
@@ -114,7 +141,8 @@ public final class Decisions<S> {
             Query query,
             Source.OneStream target,
             Seen<S> first,
-            Function<S, List<EventData>> decide) {
+            Function<S, EventsAndTimers> decide,
+            @Nullable CommandId id) {
         Seen<S> seen = first;
         boolean isLatest = false;
         for (int attempt = 1; ; isLatest = true) {
@@ -126,10 +154,10 @@ public final class Decisions<S> {
                             event ->
                                     isApplied(event.type())
                                             && query.matches(event.type(), event.tags()));
-            if (decision.events().isEmpty()) {
+            if (decision.isEmpty()) {
                 Seen<S> latest = isLatest ? seen : read(query, seen, true);
                 if (latest.matches == seen.matches) {
-                    boolean isRepeat = decision.isRefusedRepeat(client, target, command);
+                    boolean isRepeat = decision.isRefusedRepeat(client, target, id);
                     return withoutEvents(isRepeat ? load(query) : seen.state);
                 }
                 seen = latest;
@@ -139,16 +167,12 @@ public final class Decisions<S> {
                     client.append(target.stream())
                             .partitionKey(partitionKey)
                             .expectNone(query, seen.position);
-            AppendedEvents.addTimed(
-                    command == null
-                            ? decision.events()
-                            : command.identify(target, decision.events()),
-                    append);
+            decision.addTo(append, target, id);
             AppendResult result;
             try {
                 result = append.send();
             } catch (EventIdConflictException e) {
-                if (command == null) {
+                if (id == null) {
                     throw e;
                 }
                 // An earlier attempt has taken effect with other events.

@@ -11,6 +11,7 @@
 /// | write and read events as records | [io.ridgeline.client.typed.TypedClient] | [Aggregate], [RecordedEvent], [AppendResult], [Position] |
 /// | decide by the events of several streams | [io.ridgeline.client.typed.TypedDecisions] | [Query], [Tag] |
 /// | keep a read model in SQL | [io.ridgeline.client.projection.ReadModel] |  |
+/// | coordinate several streams, with timeouts | [io.ridgeline.client.process.ProcessDefinition] |  |
 /// | handle events in a consumer group | [Group] | [GroupHandler], [GroupMember], [GroupStart], [GroupAffinity], [Delivery] |
 /// | follow events in one process | [SubscriptionBuilder] | [Source], [Subscription], [EventHandler] |
 /// | read events of an older schema | [Upcasters] | [UpcastException] |
@@ -24,7 +25,7 @@
 ///
 /// | task | start at | also uses |
 /// | --- | --- | --- |
-/// | run commands on plain JSON or bytes | [Aggregates], [Decisions] | [CommandResult], [DecisionResult], [SnapshotCodec] |
+/// | run commands on plain JSON or bytes | [Aggregates], [Decisions] | [CommandResult], [DecisionResult], [EventsAndTimers], [SnapshotCodec] |
 /// | append one transaction | [Append] | [EventData], [TimerChange], [Expect], [EventIds], [EventKey], [StreamVersions] |
 /// | append to several partition keys at once | [AppendAcross] | [TransactionTag], [WholeTransactions] |
 /// | import many events | [Appender] |  |

@@ -1,7 +1,11 @@
 package io.ridgeline.client.testing;
 
 import io.ridgeline.client.Query;
+import io.ridgeline.client.Tag;
+import io.ridgeline.client.typed.Changes;
 import io.ridgeline.client.typed.EventTypes;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;
@@ -14,6 +18,7 @@ import java.util.function.Function;
 /// var carts = DecisionFixture.of(CartEvent.class, Cart.EMPTY, Cart::apply);
 /// carts.given(new ItemAdded("tea")).when(Cart::checkOut).then(new CheckedOut());
 /// carts.when(Cart::checkOut).thenThrows(IllegalStateException.class);
+/// orders.givenCommand(Order::place).whenTimePasses(Duration.ofDays(30)).then(new PaymentDue());
 /// ```
 ///
 /// @param <S> the type of the state
@@ -22,34 +27,70 @@ public final class DecisionFixture<S, E> {
     private final EventTypes<E> types;
     private final S initial;
     private final BiFunction<S, E, S> evolve;
-    private final List<E> given;
+    private final List<Happened<E>> given;
+    private final VirtualTimers<E> timers;
+
+    private record Happened<T>(T event, List<Tag> tags) {}
 
     private DecisionFixture(
-            EventTypes<E> types, S initial, BiFunction<S, E, S> evolve, List<E> given) {
+            EventTypes<E> types,
+            S initial,
+            BiFunction<S, E, S> evolve,
+            List<Happened<E>> given,
+            VirtualTimers<E> timers) {
         this.types = types;
         this.initial = initial;
         this.evolve = evolve;
         this.given = given;
+        this.timers = timers;
     }
 
-    /// {@return a fixture without events}
+    /// {@return a fixture without events, whose clock stands at the present time}
     ///
     /// @param <S> the type of the state, which must be immutable
     /// @param <E> the sealed interface of the events
     /// @throws IllegalArgumentException if [EventTypes#of] refuses the interface
     public static <S, E> DecisionFixture<S, E> of(
             Class<E> sealed, S initial, BiFunction<S, E, S> evolve) {
-        return new DecisionFixture<>(EventTypes.of(sealed), initial, evolve, List.of());
+        return new DecisionFixture<>(
+                EventTypes.of(sealed), initial, evolve, List.of(), VirtualTimers.none());
+    }
+
+    /// {@return a copy whose clock stands at a time} That fires no timer.
+    public DecisionFixture<S, E> at(Instant now) {
+        return with(List.of(), timers.at(now));
     }
 
     /// {@return a copy in which further events have happened}
     @SafeVarargs
     public final DecisionFixture<S, E> given(E... events) {
-        List<E> more = new ArrayList<>(given);
+        List<E> more = new ArrayList<>();
         for (E event : events) {
             more.add(event);
         }
-        return new DecisionFixture<>(types, initial, evolve, more);
+        return with(tagged(more), timers);
+    }
+
+    /// {@return a copy with the events and the timers of a command, which sees all events}
+    public DecisionFixture<S, E> givenCommand(Function<S, Changes<E>> decide) {
+        Changes<E> decided = decide.apply(state(Query.all()));
+        return with(tagged(decided.events()), timers.changed(decided.timers()));
+    }
+
+    /// {@return a copy in which time has passed, with the events of the timers that were due}
+    ///
+    /// @throws IllegalArgumentException if the time is negative
+    public DecisionFixture<S, E> givenTimePassed(Duration time) {
+        Instant end = timers.after(time);
+        List<Happened<E>> fired = new ArrayList<>();
+        VirtualTimers<E> left = timers;
+        for (; left.dueBy(end).isPresent(); left = left.fired()) {
+            VirtualTimers.Pending<E> next = left.dueBy(end).orElseThrow();
+            List<Tag> tags = new ArrayList<>(next.timer().tags());
+            tags.addAll(types.tagsOf(next.event()));
+            fired.add(new Happened<>(next.event(), tags));
+        }
+        return with(fired, left.at(end));
     }
 
     /// {@return the outcome of a command on an aggregate, which sees all events}
@@ -61,21 +102,61 @@ public final class DecisionFixture<S, E> {
     /// finds a missing tag, and a query that is too narrow.
     public DecisionOutcome<S, E> when(
             Query query, Function<S, ? extends List<? extends E>> decide) {
-        S before = after(initial, given, query);
-        List<E> decided;
-        try {
-            decided = List.copyOf(decide.apply(before));
-        } catch (RuntimeException refusal) {
-            return new DecisionOutcome<>(before, List.of(), refusal);
-        }
-        return new DecisionOutcome<>(after(before, decided, query), decided, null);
+        return whenWithTimers(query, state -> Changes.ofAll(decide.apply(state)));
     }
 
-    private S after(S before, List<E> events, Query query) {
+    /// {@return the outcome of a command on an aggregate that also returns timers}
+    public DecisionOutcome<S, E> whenWithTimers(Function<S, Changes<E>> decide) {
+        return whenWithTimers(Query.all(), decide);
+    }
+
+    /// {@return the outcome of a decision by query that also returns timers}
+    public DecisionOutcome<S, E> whenWithTimers(Query query, Function<S, Changes<E>> decide) {
+        S before = state(query);
+        Changes<E> decided;
+        try {
+            decided = decide.apply(before);
+        } catch (RuntimeException refusal) {
+            return DecisionOutcome.refused(before, refusal);
+        }
+        return DecisionOutcome.of(
+                after(before, tagged(decided.events()), query),
+                decided.events(),
+                decided.timers(),
+                timers.changed(decided.timers()).names());
+    }
+
+    /// {@return an outcome with the events of the timers that are due within some time}
+    ///
+    /// @throws IllegalArgumentException if the time is negative
+    public DecisionOutcome<S, E> whenTimePasses(Duration time) {
+        DecisionFixture<S, E> later = givenTimePassed(time);
+        return DecisionOutcome.of(
+                later.state(Query.all()),
+                later.given.stream().skip(given.size()).map(Happened::event).toList(),
+                List.of(),
+                later.timers.names());
+    }
+
+    private DecisionFixture<S, E> with(List<Happened<E>> more, VirtualTimers<E> changed) {
+        List<Happened<E>> all = new ArrayList<>(given);
+        all.addAll(more);
+        return new DecisionFixture<>(types, initial, evolve, all, changed);
+    }
+
+    private List<Happened<E>> tagged(List<E> events) {
+        return events.stream().map(event -> new Happened<>(event, types.tagsOf(event))).toList();
+    }
+
+    private S state(Query query) {
+        return after(initial, given, query);
+    }
+
+    private S after(S before, List<Happened<E>> events, Query query) {
         S state = before;
-        for (E event : events) {
-            if (query.matches(types.nameOf(event), types.tagsOf(event))) {
-                state = evolve.apply(state, event);
+        for (Happened<E> each : events) {
+            if (query.matches(types.nameOf(each.event()), each.tags())) {
+                state = evolve.apply(state, each.event());
             }
         }
         return state;

@@ -49,6 +49,30 @@ record RecordCodec<E>(JsonMapping json, EventTypes<E> types) {
         return data;
     }
 
+    /// {@return the type of a timer's event}
+    ///
+    /// @throws EventMappingException unless a read of the timer's data returns that event
+    RecordType typeOfTimer(String timer, E event) {
+        RecordType type = types.typeOf(event);
+        String problem;
+        RuntimeException cause = null;
+        try {
+            Object read =
+                    new RecordReading(json, "{}".getBytes(StandardCharsets.UTF_8), type).value();
+            if (read.equals(event)) {
+                return type;
+            }
+            problem = "that is read as another value";
+        } catch (RuntimeException e) {
+            problem = "that cannot be read: " + e.getMessage();
+            cause = e;
+        }
+        throw new EventMappingException(
+                "timer %s cannot have this %s as its event. A timer's event has the data {}, and %s. Use a record without components, and keep the data in the state"
+                        .formatted(timer, type.record().getName(), problem),
+                cause);
+    }
+
     /// {@return the record of an event that [#write] has just checked, as readers will get it}
     E readUnsent(EventData event) {
         RecordType type = Objects.requireNonNull(types.named(event.type()));

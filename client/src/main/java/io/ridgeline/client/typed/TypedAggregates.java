@@ -54,9 +54,33 @@ public final class TypedAggregates<S, E> {
     /// @return the new state and events
     public TypedResult<S, E> execute(
             String stream, String partitionKey, Function<S, ? extends List<? extends E>> decide) {
-        CommandResult<S> result =
+        return decoded(
                 aggregates.execute(
-                        stream, partitionKey, state -> events.encodeAll(decide.apply(state)));
+                        stream, partitionKey, state -> events.encodeAll(decide.apply(state))));
+    }
+
+    /// Runs a command on a stream under its [default key][Builder#partitionKey], like
+    /// [#executeWithTimers(String, String, Function)].
+    ///
+    /// @return the new state and events
+    public TypedResult<S, E> executeWithTimers(String stream, Function<S, Changes<E>> decide) {
+        return executeWithTimers(stream, "", decide);
+    }
+
+    /// Runs a command that returns timers beside its events. The event of a timer is applied to the
+    /// state like any other, once it has fired. See [Aggregates#executeWithTimers(String, String,
+    /// Function)] for conflicts and repeats.
+    ///
+    /// @param partitionKey the key that the stream is written with; empty for the default
+    /// @return the new state and events
+    public TypedResult<S, E> executeWithTimers(
+            String stream, String partitionKey, Function<S, Changes<E>> decide) {
+        return decoded(
+                aggregates.executeWithTimers(
+                        stream, partitionKey, state -> events.encodeChanges(decide.apply(state))));
+    }
+
+    private TypedResult<S, E> decoded(CommandResult<S> result) {
         return new TypedResult<>(
                 result.aggregate().state(), events.decodeAll(result.events()), result.append());
     }

@@ -37,8 +37,23 @@ public final class TypedDecisions<S, E> {
     /// @return the new state and events
     public TypedResult<S, E> execute(
             Query query, String stream, Function<S, ? extends List<? extends E>> decide) {
-        DecisionResult<S> result =
-                decisions.execute(query, stream, state -> events.encodeAll(decide.apply(state)));
+        return decoded(
+                decisions.execute(query, stream, state -> events.encodeAll(decide.apply(state))));
+    }
+
+    /// Runs a command that returns timers beside its events. See [Decisions#executeWithTimers] for
+    /// tags and repeats.
+    ///
+    /// @param stream the stream of the new events and of the timers
+    /// @return the new state and events
+    public TypedResult<S, E> executeWithTimers(
+            Query query, String stream, Function<S, Changes<E>> decide) {
+        return decoded(
+                decisions.executeWithTimers(
+                        query, stream, state -> events.encodeChanges(decide.apply(state))));
+    }
+
+    private TypedResult<S, E> decoded(DecisionResult<S> result) {
         return new TypedResult<>(
                 result.state(), events.decodeAll(result.events()), result.append());
     }

@@ -4,6 +4,7 @@ import io.ridgeline.client.Append;
 import io.ridgeline.client.Correlation;
 import io.ridgeline.client.EventData;
 import io.ridgeline.client.EventHandler;
+import io.ridgeline.client.EventsAndTimers;
 import io.ridgeline.client.GroupHandler;
 import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RidgelineClient;
@@ -127,6 +128,16 @@ public final class TypedEvents<E> {
             encoded = encoded.withTag(tag.key(), tag.value());
         }
         return Correlation.addTo(encoded);
+    }
+
+    /// {@return the plain events and timers for those of a decision}
+    ///
+    /// @throws EventMappingException see [#encode], or if the event of a timer is not the record
+    ///   that is read from `{}`
+    public EventsAndTimers encodeChanges(Changes<? extends E> changes) {
+        return new EventsAndTimers(
+                encodeAll(changes.events()),
+                changes.timers().stream().map(timer -> timer.encode(codec)).toList());
     }
 
     RecordCodec<E> codec() {

@@ -4,7 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ridgeline.client.Query;
+import io.ridgeline.client.typed.Changes;
 import io.ridgeline.client.typed.EventTag;
+import io.ridgeline.client.typed.TypedTimer;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -12,6 +16,8 @@ class DecisionFixtureTest {
     sealed interface Event {}
 
     record Joined(@EventTag("course") String course) implements Event {}
+
+    record Expired() implements Event {}
 
     private final DecisionFixture<Integer, Event> full =
             DecisionFixture.of(Event.class, 0, (seats, _) -> seats + 1)
@@ -32,6 +38,40 @@ class DecisionFixtureTest {
         full.when(Query.tags("course", "a"), DecisionFixtureTest::join)
                 .then(new Joined("a"))
                 .thenState(2);
+    }
+
+    @Test
+    void aTimerFiresOnceWhenItIsDueUnlessItIsCancelledOrReplaced() {
+        Duration month = Duration.ofDays(30);
+        TypedTimer<Event> timer = TypedTimer.after("t", month, new Expired());
+        var armed = full.at(Instant.EPOCH).givenCommand(_ -> Changes.ofTimer(timer));
+        TypedTimer<Event> later =
+                TypedTimer.at("t", Instant.EPOCH.plus(month).plusSeconds(1), new Expired());
+
+        armed.whenTimePasses(month.minusNanos(1)).then().thenPending("t");
+        armed.whenTimePasses(month).then(new Expired()).thenState(3).thenPending();
+        armed.givenTimePassed(month).whenTimePasses(month).then();
+        armed.givenCommand(_ -> Changes.ofTimer(TypedTimer.cancel("t")))
+                .whenTimePasses(month)
+                .then();
+        armed.givenCommand(_ -> Changes.ofTimer(later))
+                .whenTimePasses(month)
+                .then()
+                .thenPending("t");
+        assertThatThrownBy(full.whenWithTimers(_ -> Changes.ofTimer(timer))::thenTimers)
+                .hasMessage("expected the timers [], but they are [t: Expired[] after PT720H]");
+    }
+
+    @Test
+    void aQuerySeesTheEventOfATimerOnlyWithItsTags() {
+        TypedTimer<Event> timer = TypedTimer.after("t", Duration.ZERO, new Expired());
+
+        full.givenCommand(_ -> Changes.ofTimer(timer))
+                .givenTimePassed(Duration.ZERO)
+                .givenCommand(_ -> Changes.ofTimer(timer.withTag("course", "c")))
+                .givenTimePassed(Duration.ZERO)
+                .when(Query.tags("course", "c"), _ -> List.of())
+                .thenState(1);
     }
 
     @Test

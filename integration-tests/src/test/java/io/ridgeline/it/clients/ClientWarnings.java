@@ -7,17 +7,23 @@ import java.util.logging.Handler;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 
-/// Collects what [Aggregates] log while it is open.
-final class ClientWarnings extends Handler implements AutoCloseable {
-    private final Logger logger = Logger.getLogger(Aggregates.class.getName());
+/// Collects what a part of the client logs while it is open.
+public final class ClientWarnings extends Handler implements AutoCloseable {
+    private final Logger logger;
     private final Queue<String> messages = new ConcurrentLinkedQueue<>();
 
     ClientWarnings() {
+        this(Aggregates.class.getName());
+    }
+
+    /// Listens to the logger with a name.
+    public ClientWarnings(String name) {
+        logger = Logger.getLogger(name);
         logger.addHandler(this);
     }
 
     /// {@return the number of messages that contain a text, themselves or in their exception}
-    long count(String text) {
+    public long count(String text) {
         return messages.stream().filter(message -> message.contains(text)).count();
     }
 

@@ -1,0 +1,59 @@
+package io.ridgeline.client.process;
+
+import io.ridgeline.client.RecordedEvent;
+import io.ridgeline.client.internal.MetadataFields;
+import io.ridgeline.client.typed.TypedEvents;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/// The state of an instance, together with the facts from its [DecisionRecord]s.
+///
+/// @param lastInput the version in the inbox of the last input that was decided; -1 for none
+/// @param timers the version of the record that has set each timer, until a decision ends it
+record Instance<S extends ProcessState<S, E>, E>(
+        S state, long lastInput, Map<String, Long> timers, boolean hasEnded) {
+    private static final String TIMER_NAME = "$timer";
+
+    static <S extends ProcessState<S, E>, E> Instance<S, E> before(S initial) {
+        return new Instance<>(initial, -1, Map.of(), false);
+    }
+
+    /// {@return the name of the timer that has appended an event; empty for other events}
+    static Optional<String> timerOf(RecordedEvent event) {
+        return MetadataFields.read(event.metadata()).map(members -> members.get(TIMER_NAME));
+    }
+
+    /// {@return the record of an event in an instance's stream, if a decision has returned it} The
+    /// event of a timer is left out, since earlier inputs may still wait in the inbox.
+    static <E> Optional<E> decidedEvent(TypedEvents<E> events, RecordedEvent event) {
+        return event.type().equals(DecisionRecord.TYPE) || timerOf(event).isPresent()
+                ? Optional.empty()
+                : events.decode(event);
+    }
+
+    Instance<S, E> after(TypedEvents<E> events, RecordedEvent event) {
+        if (!event.type().equals(DecisionRecord.TYPE)) {
+            return decidedEvent(events, event)
+                    .map(it -> new Instance<S, E>(state.apply(it), lastInput, timers, hasEnded))
+                    .orElse(this);
+        }
+        DecisionRecord decision = DecisionRecord.decode(event);
+        Map<String, Long> pending = new HashMap<>(timers);
+        decision.timersEnded().forEach(pending::remove);
+        decision.timersSet().forEach(name -> pending.put(name, event.version()));
+        return new Instance<>(state, decision.input(), Map.copyOf(pending), decision.hasEnded());
+    }
+
+    /// {@return whether no decision has cancelled or replaced a timer since it has fired}
+    ///
+    /// @param version that of the timer's event
+    boolean awaits(String timer, long version) {
+        return timers.getOrDefault(timer, Long.MAX_VALUE) < version;
+    }
+
+    /// {@return whether an input is still to be decided}
+    boolean takes(long input) {
+        return !hasEnded && input > lastInput;
+    }
+}

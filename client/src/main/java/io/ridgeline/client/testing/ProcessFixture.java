@@ -1,0 +1,129 @@
+package io.ridgeline.client.testing;
+
+import io.ridgeline.client.process.ProcessDefinition;
+import io.ridgeline.client.process.ProcessState;
+import io.ridgeline.client.typed.Changes;
+import io.ridgeline.client.typed.TypedTimer;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/// Tests one instance of a process without a server, and without waiting: given these inputs, when
+/// this input arrives or this time passes, then those events. It calls neither the functions for
+/// keys nor the handlers. Immutable.
+///
+/// ```java
+/// var placed = ProcessFixture.of(checkout).given(new Placed("7"));
+/// placed.whenTimePasses(Duration.ofDays(30)).then(new Expired());
+/// placed.given(new Paid("7")).whenTimePasses(Duration.ofDays(30)).then();
+/// ```
+///
+/// @param <S> the type of the instance's state
+/// @param <E> the sealed interface of its own events
+public final class ProcessFixture<S extends ProcessState<S, E>, E> {
+    /// Ends the test of a timer that sets itself again without a delay.
+    private static final int FIRINGS_MAX = 100_000;
+
+    private final ProcessDefinition<S, E> process;
+    private final S state;
+    private final VirtualTimers<E> timers;
+
+    private ProcessFixture(ProcessDefinition<S, E> process, S state, VirtualTimers<E> timers) {
+        this.process = process;
+        this.state = state;
+        this.timers = timers;
+    }
+
+    /// {@return a fixture before the first input, whose clock stands at the present time}
+    ///
+    /// @param <S> the type of the instance's state
+    /// @param <E> the sealed interface of its own events
+    public static <S extends ProcessState<S, E>, E> ProcessFixture<S, E> of(
+            ProcessDefinition<S, E> process) {
+        return new ProcessFixture<>(process, process.initial(), VirtualTimers.none());
+    }
+
+    /// {@return a copy whose clock stands at a time} That fires no timer.
+    public ProcessFixture<S, E> at(Instant now) {
+        return new ProcessFixture<>(process, state, timers.at(now));
+    }
+
+    /// {@return a copy that has decided on further inputs}
+    public ProcessFixture<S, E> given(Object... inputs) {
+        Run run = new Run();
+        for (Object input : inputs) {
+            run.decide(input);
+        }
+        return run.fixture();
+    }
+
+    /// {@return a copy in which time has passed, and which has decided on the timers that were due}
+    public ProcessFixture<S, E> givenTimePassed(Duration time) {
+        Run run = new Run();
+        run.pass(time);
+        return run.fixture();
+    }
+
+    /// {@return the outcome of an input} It has no events if the instance has ended.
+    public DecisionOutcome<S, E> when(Object input) {
+        return outcomeOf(run -> run.decide(input));
+    }
+
+    /// {@return the outcome of all decisions on the timers that are due within some time} That
+    /// includes the timers that these decisions set.
+    public DecisionOutcome<S, E> whenTimePasses(Duration time) {
+        return outcomeOf(run -> run.pass(time));
+    }
+
+    private DecisionOutcome<S, E> outcomeOf(Consumer<Run> step) {
+        Run run = new Run();
+        try {
+            step.accept(run);
+        } catch (RuntimeException refusal) {
+            return DecisionOutcome.refused(state, refusal);
+        }
+        return DecisionOutcome.of(run.current, run.events, run.changes, run.clock.names());
+    }
+
+    /// Some decisions, and all that they have returned.
+    private final class Run {
+        private final List<E> events = new ArrayList<>();
+        private final List<TypedTimer<? extends E>> changes = new ArrayList<>();
+        private S current = state;
+        private VirtualTimers<E> clock = timers;
+
+        void decide(Object input) {
+            if (current.hasEnded()) {
+                return;
+            }
+            Changes<E> decided = process.decide(current, input);
+            for (E event : decided.events()) {
+                current = current.apply(event);
+            }
+            events.addAll(decided.events());
+            changes.addAll(decided.timers());
+            clock = current.hasEnded() ? clock.cleared() : clock.changed(decided.timers());
+        }
+
+        void pass(Duration time) {
+            Instant end = clock.after(time);
+            for (int firings = 0; clock.dueBy(end).isPresent(); firings++) {
+                if (firings == FIRINGS_MAX) {
+                    throw new AssertionError(
+                            "the timers %s have fired %d times, and go on"
+                                    .formatted(clock.names(), firings));
+                }
+                E event = clock.dueBy(end).orElseThrow().event();
+                clock = clock.fired();
+                decide(event);
+            }
+            clock = clock.at(end);
+        }
+
+        ProcessFixture<S, E> fixture() {
+            return new ProcessFixture<>(process, current, clock);
+        }
+    }
+}

@@ -1,0 +1,74 @@
+package io.ridgeline.client.typed;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/// The events and the timers that a decision returns. They take effect in one transaction.
+///
+/// ```java
+/// Changes<OrderEvent> place() {
+///     return Changes.of(new Placed(), TypedTimer.after("payment", ofMinutes(15), new PaymentDue()));
+/// }
+/// ```
+///
+/// @param <E> the sealed interface of the events
+/// @param events the events to append
+/// @param timers the timers to set or cancel in the stream of the events
+public record Changes<E>(List<E> events, List<TypedTimer<? extends E>> timers) {
+    /// Copies the lists.
+    ///
+    /// @throws IllegalArgumentException if two timers have the same name
+    public Changes {
+        events = List.copyOf(events);
+        timers = List.copyOf(timers);
+        Set<String> names = new HashSet<>();
+        for (TypedTimer<? extends E> timer : timers) {
+            if (!names.add(timer.name())) {
+                throw new IllegalArgumentException(
+                        "a decision changes timer %s twice; setting it is enough to replace it"
+                                .formatted(timer.name()));
+            }
+        }
+    }
+
+    /// {@return no events, and no timers}
+    ///
+    /// @param <E> the sealed interface of the events
+    public static <E> Changes<E> none() {
+        return new Changes<>(List.of(), List.of());
+    }
+
+    /// {@return one event, and any number of timers}
+    ///
+    /// @param <E> the sealed interface of the events
+    @SafeVarargs
+    public static <E> Changes<E> of(E event, TypedTimer<? extends E>... timers) {
+        List<TypedTimer<? extends E>> all = new ArrayList<>();
+        for (TypedTimer<? extends E> timer : timers) {
+            all.add(timer);
+        }
+        return new Changes<>(List.of(event), all);
+    }
+
+    /// {@return any number of events and timers}
+    ///
+    /// @param <E> the sealed interface of the events
+    @SafeVarargs
+    public static <E> Changes<E> ofAll(
+            List<? extends E> events, TypedTimer<? extends E>... timers) {
+        List<TypedTimer<? extends E>> all = new ArrayList<>();
+        for (TypedTimer<? extends E> timer : timers) {
+            all.add(timer);
+        }
+        return new Changes<>(List.copyOf(events), all);
+    }
+
+    /// {@return one timer without an event}
+    ///
+    /// @param <E> the sealed interface of the events
+    public static <E> Changes<E> ofTimer(TypedTimer<? extends E> timer) {
+        return new Changes<>(List.of(), List.of(timer));
+    }
+}
