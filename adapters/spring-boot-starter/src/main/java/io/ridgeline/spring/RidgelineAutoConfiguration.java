@@ -1,5 +1,6 @@
 package io.ridgeline.spring;
 
+import io.ridgeline.adapter.ApplicationProcesses;
 import io.ridgeline.adapter.ClientSettings;
 import io.ridgeline.adapter.GroupMembers;
 import io.ridgeline.adapter.local.LocalRidgeline;
@@ -21,8 +22,8 @@ import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Role;
 
 /// Provides a [RidgelineClient] and a [TypedClient], unless the application has its own, and runs
-/// the handlers of consumer groups. With `ridgeline.local.enabled`, it also starts a node, which
-/// ends with the application context.
+/// the handlers of consumer groups and the processes. With `ridgeline.local.enabled`, it also
+/// starts a node, which ends with the application context.
 @AutoConfiguration
 @EnableConfigurationProperties(RidgelineProperties.class)
 public final class RidgelineAutoConfiguration {
@@ -97,6 +98,18 @@ public final class RidgelineAutoConfiguration {
     GroupLifecycle ridgelineGroupLifecycle(
             ConfigurableListableBeanFactory beans, HandlerFinder finder, GroupMembers members) {
         return new GroupLifecycle(beans, finder, members);
+    }
+
+    @Bean
+    ApplicationProcesses ridgelineProcesses(BeanFactory beans) {
+        return new ApplicationProcesses(
+                () -> beans.getBean(RidgelineClient.class), () -> beans.getBean(TypedClient.class));
+    }
+
+    @Bean
+    ProcessLifecycle ridgelineProcessLifecycle(
+            ConfigurableListableBeanFactory beans, ApplicationProcesses processes) {
+        return new ProcessLifecycle(beans, processes);
     }
 
     private record ConfiguredDetails(RidgelineProperties properties)

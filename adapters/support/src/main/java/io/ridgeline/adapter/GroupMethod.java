@@ -153,17 +153,23 @@ public final class GroupMethod {
     ///
     /// @param invocable the method as the bean has it, which may be a proxy
     public static Invoker invoker(Object bean, Method invocable) {
-        invocable.setAccessible(true);
-        return arguments -> {
-            try {
-                invocable.invoke(bean, arguments);
-            } catch (InvocationTargetException e) {
-                if (e.getCause() instanceof Error error) {
-                    throw error;
-                }
-                throw e.getCause() instanceof Exception cause ? cause : e;
+        return arguments -> call(bean, invocable, arguments);
+    }
+
+    /// {@return the result of a method}
+    ///
+    /// @throws Exception whatever the method throws
+    public static @Nullable Object call(Object bean, Method method, Object[] arguments)
+            throws Exception {
+        method.setAccessible(true);
+        try {
+            return method.invoke(bean, arguments);
+        } catch (InvocationTargetException e) {
+            if (e.getCause() instanceof Error error) {
+                throw error;
             }
-        };
+            throw e.getCause() instanceof Exception cause ? cause : e;
+        }
     }
 
     GroupMember start(RidgelineClient client, Supplier<TypedClient> typed, Invoker invoker) {

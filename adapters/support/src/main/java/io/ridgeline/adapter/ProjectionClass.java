@@ -15,12 +15,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// A valid class with [Projection].
 public final class ProjectionClass {
@@ -42,9 +39,7 @@ public final class ProjectionClass {
             throw new IllegalArgumentException(type.getName() + " has no @Projection");
         }
         projection = found;
-        Map<String, Method> bySignature = new TreeMap<>();
-        collect(type, bySignature);
-        for (Method method : bySignature.values()) {
+        for (Method method : AnnotatedMethods.of(type, List.of(On.class, OnErased.class))) {
             boolean isErasure = method.isAnnotationPresent(OnErased.class);
             check(method, isErasure);
             (isErasure ? erasures : events).add(method);
@@ -57,24 +52,6 @@ public final class ProjectionClass {
                     "@Projection %s needs either a method with @OnErased, which removes the data of erased events, or ignoreErasures = true"
                             .formatted(type.getName()));
         }
-    }
-
-    /// The nearest annotated declaration of a method counts.
-    private static void collect(@Nullable Class<?> from, Map<String, Method> bySignature) {
-        if (from == null) {
-            return;
-        }
-        for (Method method : from.getDeclaredMethods()) {
-            if (!method.isBridge()
-                    && (method.isAnnotationPresent(On.class)
-                            || method.isAnnotationPresent(OnErased.class))) {
-                bySignature.putIfAbsent(
-                        method.getName() + " " + Arrays.toString(method.getParameterTypes()),
-                        method);
-            }
-        }
-        collect(from.getSuperclass(), bySignature);
-        Arrays.stream(from.getInterfaces()).forEach(each -> collect(each, bySignature));
     }
 
     private void check(Method method, boolean isErasure) {

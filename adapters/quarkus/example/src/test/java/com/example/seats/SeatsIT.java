@@ -47,6 +47,14 @@ class SeatsIT {
     }
 
     @Test
+    void aProcessCountsTheGuestsOfAWaitlist() throws Exception {
+        send("POST", "/shows/othello/waitlist", "erin");
+        assertThat(send("GET", "/shows/othello/extra-date", "").body()).isEqualTo("not needed\n");
+        send("POST", "/shows/othello/waitlist", "erin");
+        assertThat(send("GET", "/shows/othello/extra-date", "").body()).isEqualTo("needed\n");
+    }
+
+    @Test
     void readinessIncludesTheStoreAndTheGroups() throws Exception {
         // The member has joined once it has handled an event.
         send("PUT", "/shows/lear/seats/c1", "dave");

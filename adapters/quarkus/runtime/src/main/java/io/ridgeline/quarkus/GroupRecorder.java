@@ -16,4 +16,9 @@ public class GroupRecorder {
     public Supplier<ProjectionBeans> projections(Map<String, Class<?>> classes) {
         return () -> new ProjectionBeans(classes);
     }
+
+    /// {@return the supplier of the bean for processes, which run on groups}
+    public Supplier<ProcessBeans> processes(Map<String, Class<?>> classes) {
+        return () -> new ProcessBeans(classes);
+    }
 }

@@ -1,0 +1,8 @@
+package io.ridgeline.quarkus;
+
+import java.util.Map;
+
+/// The beans with `@ProcessManager`, as the build has found them. Not for applications.
+///
+/// @param classes the class of each bean, by its identifier
+public record ProcessBeans(Map<String, Class<?>> classes) {}

@@ -1,0 +1,54 @@
+package io.ridgeline.adapter.process;
+
+import io.ridgeline.adapter.group.ConsumerGroup;
+import io.ridgeline.client.process.ProcessState;
+import java.lang.annotation.Documented;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Inherited;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+
+/// Makes a bean a [process][io.ridgeline.client.process.ProcessDefinition].
+///
+/// ```java
+/// @ProcessManager(name = "checkout", state = Checkout.class, streamPrefixes = "order-")
+/// class Checkouts {
+///     @OnInput(key = "order") Changes<CheckoutEvent> on(Checkout state, Placed input) { … }
+///     @OnTimer Changes<CheckoutEvent> on(Checkout state, PaymentDue timer) { … }
+///     @OnEvent void on(Expired event, String order, RecordedEvent recorded) { … }
+/// }
+/// ```
+///
+/// Its methods are neither private nor static, and are called on several threads. The process
+/// starts before the application serves requests, and stops after that.
+@Documented
+@Inherited
+@Retention(RetentionPolicy.RUNTIME)
+@Target(ElementType.TYPE)
+public @interface ProcessManager {
+    /// {@return the name: 1 to 40 characters a-z, 0-9 and `-`, beginning with a letter}
+    String name();
+
+    /// {@return the class of an instance's state} Its constructor without parameters gives the
+    /// state before the first input.
+    Class<? extends ProcessState<?, ?>> state();
+
+    /// {@return the prefixes of the streams with its inputs; empty for all streams} They take no
+    /// placeholders, and cannot change once the process has run.
+    String[] streamPrefixes() default {};
+
+    /// {@return the place of the first input, if the process is new}
+    ConsumerGroup.Start start() default ConsumerGroup.Start.END;
+
+    /// {@return the number of threads for decisions, and that for handlers, from 1 to 256}
+    int concurrency() default 4;
+
+    /// {@return the number of failures after which an input or an event is parked, up to 1,000,000}
+    /// 0 keeps the groups' setting, which is 8 at first.
+    int attempts() default 0;
+
+    /// {@return whether an input is passed over if it is trimmed between its routing and its
+    /// decision} Otherwise its instance is parked.
+    boolean allowTrimmed() default false;
+}
