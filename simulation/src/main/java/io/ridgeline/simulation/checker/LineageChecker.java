@@ -123,6 +123,8 @@ public final class LineageChecker {
     private final Set<PartitionId> ended = new HashSet<>();
 
     private Lineage lineage = Lineage.NONE;
+    private Predicate<String> isDelegated = _ -> false;
+    private Consumer<Entry> delegate = _ -> {};
 
     /// A layout plans further children.
     void onPlanned(Lineage longer) {
@@ -143,7 +145,13 @@ public final class LineageChecker {
 
     /// {@return whether a key is checked here}
     public boolean covers(String key) {
-        return keys.containsKey(key);
+        return keys.containsKey(key) || isDelegated.test(key);
+    }
+
+    /// Leaves the chosen entries of some keys to another checker.
+    public void delegate(Predicate<String> toKeys, Consumer<Entry> checker) {
+        isDelegated = toKeys;
+        delegate = checker;
     }
 
     /// {@return a new transaction over several keys}
@@ -193,6 +201,8 @@ public final class LineageChecker {
         if (entry.kind() == EntryKind.CONFIGURATION
                 && Configuration.decode(entry.payload()).endEntry() != null) {
             ended.add(partition);
+        } else if (entry.hasEvents() && isDelegated.test(entry.transaction().partitionKey())) {
+            delegate.accept(entry);
         } else if (entry.hasEvents() && covers(entry.transaction().partitionKey())) {
             String key = entry.transaction().partitionKey();
             key(key).onChosen(

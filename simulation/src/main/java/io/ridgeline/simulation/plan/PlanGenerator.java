@@ -93,6 +93,10 @@ public final class PlanGenerator {
                             faultNanos,
                             adaptation.afterNanos());
         }
+        if (seed >= SimPlan.TIMER_SEEDS_FROM) {
+            // These runs set the clocks themselves, since they must know the true time.
+            faults = faults.stream().filter(fault -> fault.kind() != FaultKind.CLOCK_JUMP).toList();
+        }
         return new SimPlan(
                 seed,
                 nodes,

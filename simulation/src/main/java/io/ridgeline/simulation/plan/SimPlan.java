@@ -57,6 +57,9 @@ public record SimPlan(
     /// The seed from which on lookups wait for the disk.
     public static final long COLD_SEEDS_FROM = 4_000_000;
 
+    /// The seed from which on clients only set and cancel timers.
+    public static final long TIMER_SEEDS_FROM = 5_000_000;
+
     public SimPlan {
         replicas = List.copyOf(replicas);
         faults = List.copyOf(faults);
@@ -91,7 +94,7 @@ public record SimPlan(
     /// {@return whether partitions are split and merged, with clients that follow their keys} No
     /// older regression seed does.
     public boolean hasSplits() {
-        return Math.floorMod(seed, 60) == 34 || (hasGroups() && seed % 5 == 4);
+        return Math.floorMod(seed, 60) == 34 || (hasGroups() && seed % 5 == 4) || hasTimers();
     }
 
     /// {@return whether consumer groups run} The seeds of other tests and of mutants are not among
@@ -113,6 +116,11 @@ public record SimPlan(
     /// {@return whether shards hold inputs back for their lookups}
     public boolean hasColdDisks() {
         return seed >= COLD_SEEDS_FROM;
+    }
+
+    /// {@return whether the run is one of timers}
+    public boolean hasTimers() {
+        return seed >= TIMER_SEEDS_FROM;
     }
 
     /// {@return whether readers ask for the cluster order, while the wall clocks are wrong}

@@ -21,6 +21,7 @@ import io.ridgeline.simulation.plan.SimPlan;
 import io.ridgeline.simulation.scenario.Scenario;
 import io.ridgeline.simulation.scenario.ScenarioDriver;
 import io.ridgeline.simulation.time.SeededRandom;
+import io.ridgeline.simulation.timer.TimerRun;
 import io.ridgeline.simulation.trace.Coverage;
 import io.ridgeline.simulation.trace.Trace;
 import io.ridgeline.spi.PartitionId;
@@ -102,6 +103,10 @@ public final class Simulation {
 
     private static void runPlan(SimCluster cluster) {
         SimPlan plan = cluster.plan();
+        if (plan.hasTimers()) {
+            new TimerRun(cluster).run();
+            return;
+        }
         ClientRequests requests = new ClientRequests(cluster);
         FaultInjector faults = new FaultInjector(cluster);
         LivenessChecker liveness = new LivenessChecker(cluster, requests);

@@ -23,6 +23,7 @@ public final class Scenarios {
         all.addAll(OrderScenarios.all());
         all.addAll(GroupScenarios.all());
         all.addAll(RetentionScenarios.all());
+        all.addAll(TimerScenarios.all());
         all.addAll(HealthScenarios.all());
         all.addAll(ColdScenarios.all());
         all.addAll(SlowLinkScenarios.all());

@@ -1,0 +1,35 @@
+package io.ridgeline.simulation.timer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ridgeline.simulation.plan.PlanGenerator;
+import io.ridgeline.simulation.plan.SimPlan;
+import io.ridgeline.simulation.runner.RunResult;
+import io.ridgeline.simulation.runner.Simulation;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+/// Timers under all faults. `simulation/run` runs more of these seeds.
+class TimerSimulation {
+    @Test
+    void eachTimerFiresOnceOrIsCancelled() {
+        run(25, false);
+    }
+
+    @Test
+    void eachTimerFiresOnceOrIsCancelledWithTheStoragePlugin() {
+        run(5, true);
+    }
+
+    private static void run(int count, boolean fileStorage) {
+        long fired = 0;
+        for (long seed :
+                LongStream.range(SimPlan.TIMER_SEEDS_FROM, SimPlan.TIMER_SEEDS_FROM + count)
+                        .toArray()) {
+            RunResult result = Simulation.run(PlanGenerator.plan(seed, fileStorage));
+            assertThat(result.failure()).as("seed %d", seed).isNull();
+            fired += result.coverage().of("timers.fired");
+        }
+        assertThat(fired).isGreaterThan(10L * count);
+    }
+}
