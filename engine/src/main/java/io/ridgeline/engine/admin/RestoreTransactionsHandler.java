@@ -10,6 +10,7 @@ import io.ridgeline.engine.context.ReplicaContext;
 import io.ridgeline.engine.coordinator.Restore;
 import io.ridgeline.engine.log.IdCheck;
 import io.ridgeline.engine.log.ReplicaLog;
+import io.ridgeline.engine.request.TimerStreams;
 import io.ridgeline.engine.state.Origin;
 import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.Transaction;
@@ -86,6 +87,11 @@ record RestoreTransactionsHandler(ReplicaLog log, ReplicaContext context, Restor
             return new Refused(
                     Kind.OLD_LOG_VERSION,
                     "the log version does not allow erased events; finish the upgrade, and repeat the restore");
+        } else if (log.memberships().confirmed().logVersion() < Protocol.TIMERS
+                && TimerStreams.isIn(transaction)) {
+            return new Refused(
+                    Kind.OLD_LOG_VERSION,
+                    "the log version does not allow timers; finish the upgrade, and repeat the restore");
         } else if (context.clientBytesFree() < transaction.lengthBytes() + Entry.HEADER_BYTES) {
             return new Refused(
                     Kind.DISK_FULL, "the disk is full; free some space, and repeat the restore");

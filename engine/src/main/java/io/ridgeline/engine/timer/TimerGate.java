@@ -27,7 +27,6 @@ public record TimerGate(
     /// A delay that began after the last jump passes in running time, whatever the clocks say.
     private boolean dependsOnJump(TimerSetting timer) {
         return time.lead() > 0
-                && timer.dueMicros() > time.wall() - time.lead()
                 && !(timer.isDelay() && timer.requestMicros() >= time.wall() - time.sinceJump());
     }
 
