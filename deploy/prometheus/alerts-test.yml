@@ -264,6 +264,24 @@ tests:
           - exp_labels: {code: GROUP_MEMBER_BUSY, severity: warning}
             exp_annotations: {summary: "A member of a consumer group is stuck in one batch", runbook: "docs/operating/runbooks.md#ridgelinegroupmemberbusy"}
   - interval: 1m
+    input_series: [{series: 'ridgeline_health_findings{code="TIMERS_PAUSED"}', values: 0x4 1x20}]
+    alert_rule_test:
+      - {alertname: RidgelineTimersPaused, eval_time: 6m, exp_alerts: []}
+      - alertname: RidgelineTimersPaused
+        eval_time: 7m
+        exp_alerts:
+          - exp_labels: {code: TIMERS_PAUSED, severity: warning}
+            exp_annotations: {summary: "Due timers wait for an operator", runbook: "docs/operating/runbooks.md#ridgelinetimerspaused"}
+  - interval: 1m
+    input_series: [{series: 'ridgeline_health_findings{code="TIMERS_OVERDUE"}', values: 0x4 1x20}]
+    alert_rule_test:
+      - {alertname: RidgelineTimersOverdue, eval_time: 9m, exp_alerts: []}
+      - alertname: RidgelineTimersOverdue
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {code: TIMERS_OVERDUE, severity: warning}
+            exp_annotations: {summary: "Timers fire late", runbook: "docs/operating/runbooks.md#ridgelinetimersoverdue"}
+  - interval: 1m
     input_series: [{series: 'ridgeline_health_findings{code="RETENTION_STALLED"}', values: 0x4 1x20}]
     alert_rule_test:
       - {alertname: RidgelineRetentionStalled, eval_time: 19m, exp_alerts: []}

@@ -136,6 +136,20 @@ groups:
         annotations:
           summary: Streams of a consumer group wait for an operator
           runbook: docs/operating/runbooks.md#ridgelinegroupstreamsparked
+      - alert: RidgelineTimersPaused
+        expr: ridgeline_health_findings{code="TIMERS_PAUSED"} > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: Due timers wait for an operator
+          runbook: docs/operating/runbooks.md#ridgelinetimerspaused
+      - alert: RidgelineTimersOverdue
+        expr: ridgeline_health_findings{code="TIMERS_OVERDUE"} > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Timers fire late
+          runbook: docs/operating/runbooks.md#ridgelinetimersoverdue
       - alert: RidgelineRetentionStalled
         expr: ridgeline_health_findings{code="RETENTION_STALLED"} > 0
         for: 15m

@@ -223,6 +223,9 @@ public final class RestoreCommand extends BackupSubcommand {
                 printLine(
                         "retention %s paused until 'ridgeline retention resume'; check the rules and the consumer groups first"
                                 .formatted(dryRun ? "would be" : "is"));
+                printLine(
+                        "any timers %s paused until 'ridgeline timer resume'"
+                                .formatted(dryRun ? "would be" : "are"));
             }
         }
     }

@@ -37,6 +37,7 @@ import io.ridgeline.api.v1.GetBoundsRequest;
 import io.ridgeline.api.v1.GetGroupRequest;
 import io.ridgeline.api.v1.GetRoutingRequest;
 import io.ridgeline.api.v1.ListAuditRecordsRequest;
+import io.ridgeline.api.v1.ListTimersRequest;
 import io.ridgeline.api.v1.ParkedSelection;
 import io.ridgeline.api.v1.ReadStreamRequest;
 import io.ridgeline.api.v1.RetentionRule;
@@ -45,6 +46,7 @@ import io.ridgeline.api.v1.SetRetentionRuleRequest;
 import io.ridgeline.api.v1.SetStreamMetadataRequest;
 import io.ridgeline.api.v1.SkipEventRequest;
 import io.ridgeline.api.v1.SubscribeRequest;
+import io.ridgeline.api.v1.TimerRequest;
 import io.ridgeline.api.v1.UserInfo;
 import io.ridgeline.client.AccessDeniedException;
 import io.ridgeline.client.Erase;
@@ -315,6 +317,8 @@ class AccessMatrixIT {
                 "Retention",
                 "SetRetentionRule RemoveRetentionRule ResumeRetention");
         put(rows, Audience.WRITERS_OF_THE_STREAM, "Retention", "SetStreamMetadata");
+        put(rows, Audience.READERS_AND_OPERATORS_OF_THE_STREAM, "Timers", "ListTimers");
+        put(rows, Audience.UNLIMITED_OPERATORS, "Timers", "CancelTimer FireTimer ResumeTimers");
         put(rows, Audience.ERASERS_OF_THE_STREAM, "Erasure", "Erase");
         put(rows, Audience.ERASERS_AND_OPERATORS, "Erasure", "GetErasureReceipt");
         put(rows, Audience.ADMINS, "Users", "AddUser ListUsers RemoveUser RotateToken");
@@ -362,6 +366,10 @@ class AccessMatrixIT {
                             SetStreamMetadataRequest.newBuilder()
                                     .setAppend(append(event("$$" + FOREIGN, "$metadata", "{}")))
                                     .build();
+                    case "Timers/ListTimers" ->
+                            ListTimersRequest.newBuilder().setStream(FOREIGN).build();
+                    case "Timers/CancelTimer", "Timers/FireTimer" ->
+                            TimerRequest.newBuilder().setStream(FOREIGN).setName("t").build();
                     case "Erasure/Erase" ->
                             EraseRequest.newBuilder().setStream(FOREIGN).setDryRun(true).build();
                     case "ConsumerGroups/Consume" ->

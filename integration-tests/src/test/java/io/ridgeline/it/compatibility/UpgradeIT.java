@@ -1,18 +1,23 @@
 package io.ridgeline.it.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ridgeline.api.v1.GetStatusResponse;
 import io.ridgeline.api.v1.MemberStatus;
 import io.ridgeline.api.v1.PartitionStatus;
 import io.ridgeline.api.v1.UserInfo;
+import io.ridgeline.client.Append;
+import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.GroupStatus;
 import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RetentionRule;
 import io.ridgeline.client.RidgelineClient;
+import io.ridgeline.client.RidgelineException;
 import io.ridgeline.client.Source;
 import io.ridgeline.client.Subscription;
 import io.ridgeline.client.Users;
+import io.ridgeline.engine.Protocol;
 import io.ridgeline.it.events.StoredEvents;
 import io.ridgeline.it.load.ClusterLoad;
 import io.ridgeline.it.process.Cli;
@@ -107,6 +112,7 @@ class UpgradeIT {
                 }
                 int after = newestVersion(cluster, 1);
                 addSettings(client, 2);
+                trySettingATimer(client, before);
                 assertThat(logVersions(cluster)).containsOnly(before);
 
                 for (int number : cluster.numbers()) {
@@ -124,6 +130,7 @@ class UpgradeIT {
                 }
                 assertThat(newestVersion(cluster, 1)).isEqualTo(before);
                 addSettings(client, 3);
+                trySettingATimer(client, before);
 
                 cluster.numbers().forEach(number -> replace(cluster, number, null, load));
                 assertThat(logVersions(cluster)).containsOnly(before);
@@ -133,6 +140,7 @@ class UpgradeIT {
                         .atMost(PATIENCE)
                         .until(() -> logVersions(cluster).equals(Set.of(after)));
                 addSettings(client, 4);
+                trySettingATimer(client, after);
                 load.awaitMore(WRITES);
                 load.finish();
                 assertThat(load.failures()).isEmpty();
@@ -213,6 +221,20 @@ class UpgradeIT {
                 .map(GroupStatus::name)
                 .filteredOn(group -> !group.startsWith(StoredIds.NAME))
                 .isEqualTo(names);
+    }
+
+    /// Nodes that do not know timers must refuse them, and so must those that can still go back.
+    private static void trySettingATimer(RidgelineClient client, int logVersion) {
+        Append append = client.append("timed").timer("t", Duration.ofDays(1), "Due");
+        if (logVersion >= Protocol.TIMERS) {
+            append.send();
+            assertThat(client.timers().pending("timed")).hasSize(1);
+        } else {
+            assertThatThrownBy(append::send)
+                    .isInstanceOfSatisfying(
+                            RidgelineException.class,
+                            e -> assertThat(e.code()).isEqualTo(ErrorCode.UPGRADE_REQUIRED));
+        }
     }
 
     private static LocalCluster withAllStorages(Path folder, Path release, TestDatabase database)

@@ -20,6 +20,7 @@ import io.ridgeline.api.v1.ErasureGrpc;
 import io.ridgeline.api.v1.EventStoreGrpc;
 import io.ridgeline.api.v1.RetentionGrpc;
 import io.ridgeline.api.v1.SchemaRegistryGrpc;
+import io.ridgeline.api.v1.TimersGrpc;
 import io.ridgeline.api.v1.UsersGrpc;
 import java.util.Collections;
 import java.util.HashSet;
@@ -49,6 +50,7 @@ final class ExpandingRequests {
                         ErasureGrpc.getServiceDescriptor(),
                         RetentionGrpc.getServiceDescriptor(),
                         SchemaRegistryGrpc.getServiceDescriptor(),
+                        TimersGrpc.getServiceDescriptor(),
                         UsersGrpc.getServiceDescriptor(),
                         HealthGrpc.getServiceDescriptor(),
                         ServerReflectionGrpc.getServiceDescriptor(),

@@ -30,7 +30,7 @@ class OperationsTest {
             Admin/ListTimeMarks ConsumerGroups/ListGroups ConsumerGroups/GetGroup
             ConsumerGroups/ListParkedStreams ConsumerGroups/AwaitGroup SchemaRegistry/ListSchemas
             Retention/ListRetentionRules Users/ListUsers Erasure/GetErasureReceipt Streams/Read
-            PersistentSubscriptions/GetInfo PersistentSubscriptions/List
+            PersistentSubscriptions/GetInfo PersistentSubscriptions/List Timers/ListTimers
             """;
 
     /// The methods that change state without an operation, by the reason for that.

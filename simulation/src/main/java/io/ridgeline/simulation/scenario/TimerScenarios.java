@@ -11,23 +11,42 @@ import java.util.Set;
 
 /// The runs for the rules J of timers. Each brings a cluster of its own.
 final class TimerScenarios {
+    private static final int SEEDS = 8;
+
     private TimerScenarios() {}
 
     static List<Scenario> all() {
-        return List.of();
-    }
-
-    /// @param run the distance of a seed from the first one with timers
-    private static Scenario scenario(String name, long run, String... mutants) {
-        SimPlan plan = PlanGenerator.plan(SimPlan.TIMER_SEEDS_FROM + run);
-        return new Scenario(
-                name,
-                List.of(mutants),
-                new Scenario.Setup(1),
-                driver -> {
-                    driver.startAll();
-                    new TimerRun(new SimCluster(plan, Set.of(), new Trace(false), new Coverage()))
-                            .run();
-                });
+        return List.of(
+                new Scenario(
+                        "J1 to J8: timers under faults, splits and wrong clocks",
+                        List.of(
+                                "TIMER_DELAY_OF_MAJORITY",
+                                "TIMER_DISTRUSTS_JUMPS",
+                                "TIMER_FIRES_IF_PENDING",
+                                "TIMER_FOLLOWS_LOG",
+                                "TIMER_HIDDEN_FROM_QUERIES",
+                                "TIMER_INCLUDES_ANCESTORS",
+                                "TIMER_IS_RETRIED",
+                                "TIMER_LEAVES_ROOM",
+                                "TIMER_NEEDS_OPEN_STREAM",
+                                "TIMER_PROGRESS_COVERS_QUEUE",
+                                "TIMER_REPEAT_IGNORES_TIME",
+                                "TIMER_RESUMES",
+                                "TIMER_STAYS_PAUSED",
+                                "TIMER_WAITS_FOR_ITS_TIME"),
+                        new Scenario.Setup(1),
+                        driver -> {
+                            driver.startAll();
+                            for (int i = 0; i < SEEDS; i++) {
+                                SimPlan plan = PlanGenerator.plan(SimPlan.TIMER_SEEDS_FROM + i);
+                                new TimerRun(
+                                                new SimCluster(
+                                                        plan,
+                                                        Set.of(),
+                                                        new Trace(false),
+                                                        new Coverage()))
+                                        .run();
+                            }
+                        }));
     }
 }

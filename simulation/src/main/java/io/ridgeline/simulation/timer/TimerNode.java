@@ -12,6 +12,7 @@ import io.ridgeline.engine.timer.TimerScheduler;
 import io.ridgeline.simulation.checker.Violation;
 import io.ridgeline.simulation.cluster.SimCluster;
 import io.ridgeline.simulation.cluster.SimNode;
+import io.ridgeline.simulation.time.SeededRandom;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.storage.StorageException;
@@ -35,6 +36,7 @@ final class TimerNode {
 
     private final SimCluster cluster;
     private final SimNode node;
+    private final SeededRandom random;
     private final TimerScheduler.Limits limits;
     private final Predicate<String> isLocked;
     private final SortedMap<PartitionId, Term> terms = new TreeMap<>();
@@ -50,6 +52,7 @@ final class TimerNode {
             Predicate<String> isLocked) {
         this.cluster = cluster;
         this.node = node;
+        random = cluster.split("timer-writes", node.index());
         this.limits = limits;
         this.isLocked = isLocked;
     }
@@ -120,6 +123,11 @@ final class TimerNode {
         if (isLocked.test(write.transaction().partitionKey())) {
             cluster.queue()
                     .after(SECOND / 2, () -> write.onResult().accept(lockedIn(partition, write)));
+        } else if (random.chance(0.05)) {
+            cluster.queue()
+                    .after(
+                            0,
+                            () -> write.onResult().accept(new AppendResult.StorageFull(partition)));
         } else {
             submit(partition, write.transaction(), write.conditions(), write.onResult());
         }

@@ -20,6 +20,7 @@ public record FullCheck(Deployment cluster, Model model) {
         ErasureChecks erasures = new ErasureChecks(cluster, model.events());
         erasures.afterReceipt(cluster.java());
         erasures.notices();
+        new TimerChecks(cluster.client(), model.timers()).pending();
 
         assertThat(cluster.java().rules())
                 .as("the rules")

@@ -17,6 +17,9 @@ public record Event(
     /// The key of the tag.
     public static final String TAG = "person";
 
+    /// The data of the event of a timer, which has no secret.
+    public static final String OF_TIMER = "{}";
+
     /// {@return the event as readers get it while it is neither skipped nor erased}
     public ShownEvent shown() {
         return new ShownEvent(stream, version, id.toString(), type, person, data, "");

@@ -66,10 +66,12 @@ public final class Events {
         return present().stream().filter(event -> event.stream().equals(stream)).toList();
     }
 
-    /// {@return the events whose content can be read, without stream metadata}
+    /// {@return the events whose content can be read, without stream metadata and the events of
+    /// timers}
     public List<Event> readable() {
         return present().stream()
                 .filter(event -> !isPlaceholder(event) && !event.stream().isMetadata())
+                .filter(event -> !event.data().equals(Event.OF_TIMER))
                 .toList();
     }
 

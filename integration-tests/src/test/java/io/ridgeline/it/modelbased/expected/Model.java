@@ -9,6 +9,7 @@ public final class Model {
     private final Events events;
     private final SortedMap<String, GroupProgress> groups = new TreeMap<>();
     private final RetentionPolicy retention;
+    private final Timers timers;
 
     /// Begins empty.
     public Model() {
@@ -18,12 +19,14 @@ public final class Model {
     private Model(Events events) {
         this.events = events;
         retention = new RetentionPolicy(events, groups.values());
+        timers = new Timers(events);
     }
 
     public Model copy() {
         Model copy = new Model(events.copy());
         groups.forEach((name, group) -> copy.groups.put(name, group.copy(copy.events)));
         copy.retention.copyFrom(retention);
+        copy.timers.copyFrom(timers);
         return copy;
     }
 
@@ -33,6 +36,10 @@ public final class Model {
 
     public RetentionPolicy retention() {
         return retention;
+    }
+
+    public Timers timers() {
+        return timers;
     }
 
     public List<GroupProgress> groups() {
@@ -50,6 +57,7 @@ public final class Model {
 
     /// Erases events, whether or not they are trimmed or skipped.
     public void erase(Erasure erasure) {
+        timers.erase(erasure);
         List<Event> before = events.erased();
         for (Event event : events.written()) {
             if (erasure.selects(event) && !before.contains(event)) {

@@ -20,6 +20,10 @@ public record ShownEvent(
         if (metadata.equals("{\"$schema.format\":\"Json\",\"$schema.name\":\"" + type + "\"}")) {
             metadata = "";
         }
+        // The node names the cause of the event of a timer.
+        if (metadata.contains("\"$timer\"")) {
+            metadata = "";
+        }
         if (stream.isMetadata()) {
             id = "";
             metadata = "";

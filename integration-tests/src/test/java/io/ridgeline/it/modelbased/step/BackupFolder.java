@@ -95,6 +95,7 @@ final class BackupFolder {
     Model whenRestored(Model saved) {
         Model state = saved.copy();
         state.events().hideLike(all().getLast().state().events());
+        state.timers().eraseLike(all().getLast().state().timers());
         state.retention().setPaused(true);
         return state;
     }

@@ -45,7 +45,8 @@ final class FaultSteps {
         append.join();
     }
 
-    /// Lets a node whose clock is 100 days ahead enforce a limit of 90 days.
+    /// Lets a node whose clock is 100 days ahead enforce a limit of 90 days, and coordinate a timer
+    /// of 30 days.
     static void shiftClock(Run run) {
         int number = run.choices().of(run.cluster().running(), _ -> LocalCluster.canShiftClocks());
         StreamId stream = run.choices().of(Draft.openStreams(run));
@@ -55,6 +56,7 @@ final class FaultSteps {
         new Draft(run).add(stream).commit();
         RetentionSteps.awaitSweep(run);
 
+        TimerSteps.set(run);
         run.onWrongClock();
         restartWithClock(run, number, CLOCK_LEAD_SECONDS);
         run.cluster().coordinateOn(number);

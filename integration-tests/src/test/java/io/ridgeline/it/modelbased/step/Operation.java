@@ -35,6 +35,9 @@ public enum Operation {
     PAUSE_GROUP(1, GroupSteps::pause, "ConsumerGroups/PauseGroup ConsumerGroups/ResumeGroup"),
     DELETE_GROUP(
             1, GroupSteps::delete, "ConsumerGroups/DeleteGroup PersistentSubscriptions/Delete"),
+    SET_TIMER(3, TimerSteps::set, ""),
+    END_TIMER(2, TimerSteps::end, "Timers/CancelTimer Timers/FireTimer"),
+    AWAIT_TIMER(1, TimerSteps::await, "Timers/ResumeTimers"),
     SPLIT(1, LayoutSteps::split, "Admin/ChangeLayout"),
     MERGE(1, LayoutSteps::merge, ""),
     MARK_TIME(1, BackupSteps::markTime, ""),

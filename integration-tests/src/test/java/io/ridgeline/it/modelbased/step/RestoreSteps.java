@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ridgeline.it.modelbased.check.EventChecks;
 import io.ridgeline.it.modelbased.check.FullCheck;
+import io.ridgeline.it.modelbased.check.TimerChecks;
 import io.ridgeline.it.modelbased.cluster.Deployment;
 import io.ridgeline.it.modelbased.cluster.Shape;
 import io.ridgeline.it.modelbased.expected.Events;
@@ -119,6 +120,7 @@ final class RestoreSteps {
                 target.cli().run("import", "--exact", target.cli().input(export));
             }
             new EventChecks(target, run.events()).thoroughly(1);
+            new TimerChecks(target.client(), run.model().timers()).pending();
         }
     }
 }
