@@ -49,6 +49,7 @@ public final class Comparison implements Callable<Integer> {
                     Map.entry("--order", List.of("--seconds", "--previous")),
                     Map.entry("--groups", List.of("--seconds")),
                     Map.entry("--projections", List.of()),
+                    Map.entry("--timers", List.of("--previous")),
                     Map.entry("--snapshots", List.of("--seconds")),
                     Map.entry("--kurrentdb", List.of()),
                     Map.entry("--bulk", List.of("--seconds")),
@@ -224,6 +225,9 @@ public final class Comparison implements Callable<Integer> {
             description = "Only measure the rebuild of projections. Prints a table.")
     boolean onlyProjections;
 
+    @Option(names = "--timers", description = "Only measure timers. Prints a table.")
+    boolean onlyTimers;
+
     @Option(
             names = "--http",
             description = "Only compare appends over HTTP with the Java client. Prints a table.")
@@ -249,7 +253,7 @@ public final class Comparison implements Callable<Integer> {
             names = "--previous",
             paramLabel = "CHECKOUT",
             description =
-                    "For --writes, --order and --targets: an earlier release to compare with.")
+                    "For --writes, --order, --timers and --targets: an earlier release to compare with.")
     @Nullable Path previous;
 
     @Option(
@@ -367,6 +371,10 @@ public final class Comparison implements Callable<Integer> {
         }
         if (onlyProjections) {
             inNewFolder((_, folder) -> System.out.print(ProjectionsTable.measure(root, folder)));
+        }
+        if (onlyTimers) {
+            inNewFolder((_, folder) ->
+                    System.out.print(new TimersTable(root, folder).measure(previous)));
         }
         if (onlyHttp) {
             inNewFolder((_, folder) ->
