@@ -17,7 +17,6 @@ import io.ridgeline.client.RidgelineException;
 import io.ridgeline.client.Source;
 import io.ridgeline.client.Subscription;
 import io.ridgeline.client.Users;
-import io.ridgeline.engine.Protocol;
 import io.ridgeline.it.events.StoredEvents;
 import io.ridgeline.it.load.ClusterLoad;
 import io.ridgeline.it.process.Cli;
@@ -226,7 +225,7 @@ class UpgradeIT {
     /// Nodes that do not know timers must refuse them, and so must those that can still go back.
     private static void trySettingATimer(RidgelineClient client, int logVersion) {
         Append append = client.append("timed").timer("t", Duration.ofDays(1), "Due");
-        if (logVersion >= Protocol.TIMERS) {
+        if (logVersion >= 8) {
             append.send();
             assertThat(client.timers().pending("timed")).hasSize(1);
         } else {

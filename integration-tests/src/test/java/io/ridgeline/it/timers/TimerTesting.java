@@ -2,6 +2,8 @@ package io.ridgeline.it.timers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ridgeline.api.v1.GetNodeDetailsRequest;
+import io.ridgeline.api.v1.HealthFinding;
 import io.ridgeline.client.PendingTimer;
 import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RidgelineClient;
@@ -15,12 +17,13 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
 
 /// A client with the steps that tests of timers share.
-record TimerTesting(RidgelineClient client) implements AutoCloseable {
+record TimerTesting(LocalCluster cluster, RidgelineClient client) implements AutoCloseable {
     static final Duration PATIENCE = Duration.ofMinutes(2);
     static final Duration LONG = Duration.ofDays(30);
 
     static TimerTesting connect(LocalCluster cluster) {
         return new TimerTesting(
+                cluster,
                 RidgelineClient.builder()
                         .servers(cluster.addresses())
                         .timeout(PATIENCE)
@@ -61,9 +64,12 @@ record TimerTesting(RidgelineClient client) implements AutoCloseable {
     }
 
     List<String> findings(String code) {
-        return client.operations().health().findings().stream()
-                .filter(finding -> finding.code().equals(code))
-                .map(finding -> finding.message())
+        return cluster.nodes().stream()
+                .map(node ->
+                        node.admin().getNodeDetails(GetNodeDetailsRequest.getDefaultInstance()))
+                .flatMap(details -> details.getFindingsList().stream())
+                .filter(finding -> finding.getCode().equals(code))
+                .map(HealthFinding::getMessage)
                 .toList();
     }
 

@@ -91,7 +91,7 @@ class TimersIT {
     @Test
     void aTimerAppendsItsEventWithItsTagsItsCauseAndItsTrace() {
         EventData placed =
-                EventData.of("Placed", "{}")
+                EventData.json("Placed", "{}")
                         .withMetadata(
                                 "{\"traceparent\":\"%s\",\"x\":{\"$correlationId\":1},\"$correlationId\":\"c\\\"1\"}"
                                         .formatted(TRACE)
@@ -151,7 +151,7 @@ class TimersIT {
 
     @Test
     void settingATimerAgainReplacesItButARepeatArmsNothing() {
-        EventData placed = EventData.of("Placed", "{}");
+        EventData placed = EventData.json("Placed", "{}");
         client.append("again-1").timer("payment", LONG, "Replaced").send();
         Supplier<Append> request =
                 () -> client.append("again-1").event(placed).timer("payment", Duration.ZERO, "Due");
@@ -194,7 +194,7 @@ class TimersIT {
     @Test
     void aTransactionOverSeveralKeysSetsTheTimersOfAllItsParts() {
         List<EventData> events =
-                List.of(EventData.of("Debited", "{}"), EventData.of("Credited", "{}"));
+                List.of(EventData.json("Debited", "{}"), EventData.json("Credited", "{}"));
         for (int attempt = 0; attempt < 2; attempt++) {
             client.appendAcross(
                             client.append("across-1")
@@ -208,7 +208,7 @@ class TimersIT {
         assertThat(store.pending("across-1")).isEmpty();
         assertThat(store.pending("across-2")).containsExactly("t");
         assertThat(store.events("across-2").getFirst().tags().getFirst().value()).endsWith("/2/2");
-        cli(cluster).json("transaction", "check");
+        assertThat(cli(cluster).run("transaction", "check").exit()).isZero();
     }
 
     @Test

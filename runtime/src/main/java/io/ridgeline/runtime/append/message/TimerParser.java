@@ -14,7 +14,7 @@ import io.ridgeline.spi.event.NewEvent;
 import io.ridgeline.spi.event.Tag;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.time.Instant;
+import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -30,7 +30,7 @@ final class TimerParser {
     private static final int NAME_BYTES_MAX = 128;
     private static final long DELAY_MICROS_MAX = TimeUnit.DAYS.toMicros(36_525);
     private static final long DUE_MICROS_END =
-            TimeUnit.SECONDS.toMicros(Instant.parse("+10000-01-01T00:00:00Z").getEpochSecond());
+            TimeUnit.DAYS.toMicros(LocalDate.of(10_000, 1, 1).toEpochDay());
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0).asReadOnlyBuffer();
 
     private record Name(String stream, String timer) {}
