@@ -7,6 +7,8 @@ import io.ridgeline.api.v1.NewTimer;
 import io.ridgeline.client.internal.Utf8;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -30,7 +32,8 @@ import org.jspecify.annotations.Nullable;
 /// describe the event of a cancellation. Without [an id][#withId], one object can serve many
 /// appends.
 public final class TimerChange {
-    private static final Instant DUE_MAX = Instant.parse("9999-12-31T23:59:59.999999Z");
+    private static final Instant DUE_MAX =
+            LocalDateTime.of(9999, 12, 31, 23, 59, 59, 999_999_000).toInstant(ZoneOffset.UTC);
     private static final Duration DELAY_MAX = Duration.ofDays(36_525);
 
     private final String name;
