@@ -21,7 +21,7 @@ record Api(BoxOffice office, Tickets tickets) implements HttpHandler {
         List<String> lines;
         try {
             String body = new String(exchange.getRequestBody().readNBytes(BODY_BYTES_MAX), UTF_8);
-            lines = serve(exchange.getRequestMethod(), exchange.getRequestURI().getPath(), body.strip());
+            lines = serve(exchange.getRequestMethod(), exchange.getRequestURI().getRawPath(), body.strip());
         } catch (Refusal e) {
             status = e.status;
             lines = List.of(e.getMessage());
@@ -39,18 +39,18 @@ record Api(BoxOffice office, Tickets tickets) implements HttpHandler {
 
     private List<String> serve(String method, String path, String body) {
         String[] parts = path.split("/");
-        switch (method + " " + path.replaceAll("(/(?:customers|shows|bookings))/" + ID, "$1/ID")) {
-            case "PUT /customers/ID" -> office.name(parts[2], checked(body, ".{1,50}", "a name of up to 50 characters"));
-            case "DELETE /customers/ID" -> office.forget(parts[2]);
-            case "PUT /shows/ID" -> office.open(parts[2], Integer.parseInt(checked(body, "[1-9][0-9]{0,2}", "1 to 999 seats")));
-            case "GET /shows/ID" -> {
+        switch (method + " " + path.replaceAll("(/(?:customers|shows|bookings))/" + ID, "$1/{id}")) {
+            case "PUT /customers/{id}" -> office.name(parts[2], checked(body, ".{1,50}", "a name of up to 50 characters"));
+            case "DELETE /customers/{id}" -> office.forget(parts[2]);
+            case "PUT /shows/{id}" -> office.open(parts[2], Integer.parseInt(checked(body, "[1-9][0-9]{0,2}", "1 to 999 seats")));
+            case "GET /shows/{id}" -> {
                 return tickets.of(parts[2]);
             }
-            case "PUT /shows/ID/bookings/ID" -> {
+            case "PUT /shows/{id}/bookings/{id}" -> {
                 Booking booking = new Booking(parts[2], parts[4]);
                 return tickets.of(booking, office.hold(booking, checked(body, ID, "the id of a customer")));
             }
-            case "PUT /shows/ID/bookings/ID/payment" -> {
+            case "PUT /shows/{id}/bookings/{id}/payment" -> {
                 Booking booking = new Booking(parts[2], parts[4]);
                 if (tickets.of(booking, Position.START).isEmpty()) {
                     throw new Refusal(404, "there is no such booking");
