@@ -2,6 +2,7 @@ package io.ridgeline.client;
 
 import io.ridgeline.api.v1.ListTimersRequest;
 import io.ridgeline.api.v1.ListTimersResponse;
+import io.ridgeline.api.v1.OrderStart;
 import io.ridgeline.client.internal.OrderedPlace;
 import io.ridgeline.client.internal.Utf8;
 import java.util.List;
@@ -56,7 +57,7 @@ public final class TimerListing {
     /// [ordinal][RecordedEvent#ordinal]} A copy of the events up to there has each timer either as
     /// pending or as fired. Timers that were erased or deleted since are left out.
     public TimerListing atOrdinal(long ordinal) {
-        return with(request.toBuilder().setAtOrdinal(ordinal));
+        return with(request.toBuilder().clearAtCheckpoint().setAtOrdinal(ordinal));
     }
 
     /// {@return the timers that were pending at the [checkpoint][EventIterator#checkpoint] of a
@@ -65,7 +66,13 @@ public final class TimerListing {
     ///
     /// @throws IllegalArgumentException if the text is not a checkpoint
     public TimerListing atCheckpoint(String checkpoint) {
-        return atOrdinal(Math.max(0, OrderedPlace.ordinalOf(checkpoint)));
+        OrderStart place = OrderedPlace.atCheckpoint(checkpoint, false);
+        return place.hasOrdinal()
+                ? atOrdinal(place.getOrdinal())
+                : with(
+                        request.toBuilder()
+                                .clearAtOrdinal()
+                                .setAtCheckpoint(place.getOpaqueCheckpoint()));
     }
 
     private TimerListing with(ListTimersRequest.Builder changed) {

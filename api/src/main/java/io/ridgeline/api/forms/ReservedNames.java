@@ -15,6 +15,9 @@ public final class ReservedNames {
     /// Precedes the name of a stream in the name of the stream with its snapshots.
     public static final String SNAPSHOT_PREFIX = "$snapshot/";
 
+    /// Begins the name of the hidden stream of a timer, which goes on with `STREAM/NAME`.
+    public static final String TIMER_PREFIX = "$timer/";
+
     /// The stream with the errors of the parked events of all groups.
     public static final String PARKED_ERRORS = "$groups/errors";
 

@@ -44,7 +44,7 @@ final class TaggedRemains {
                 found);
         // Makes the lookups include all saved events, so that a replica that lags cannot hide one.
         Position _ = client.end(Source.all());
-        found.removeIf(each -> client.get(each.event.id(), each.event.partitionKey()).isPresent());
+        found.removeIf(each -> isShown(each, client));
         Set<StreamKey> ofSnapshots =
                 found.stream()
                         .map(each ->
@@ -55,6 +55,18 @@ final class TaggedRemains {
         if (!ofSnapshots.isEmpty()) {
             collect(folder, (stream, _) -> ofSnapshots.contains(stream), snapshots);
         }
+    }
+
+    /// The record of a timer is hidden, but counts as shown while the timer is pending.
+    private static boolean isShown(Found found, RidgelineClient client) {
+        String stream = found.stream.stream();
+        if (!stream.startsWith(ReservedNames.TIMER_PREFIX)) {
+            return client.get(found.event.id(), found.event.partitionKey()).isPresent();
+        }
+        String subject =
+                stream.substring(ReservedNames.TIMER_PREFIX.length(), stream.lastIndexOf('/'));
+        return client.timers().pending(subject, found.event.partitionKey()).stream()
+                .anyMatch(timer -> timer.id().equals(found.event.id()));
     }
 
     private void collect(

@@ -3,9 +3,7 @@ package io.ridgeline.client.internal;
 import io.ridgeline.api.forms.Micros;
 import io.ridgeline.api.v1.OrderStart;
 import io.ridgeline.client.Source;
-import java.nio.ByteBuffer;
 import java.time.Instant;
-import java.util.Base64;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -17,12 +15,6 @@ import java.util.regex.Pattern;
 /// ordinal.
 public final class OrderedPlace {
     private static final Pattern WITHIN_MESSAGE = Pattern.compile("(.*)\\.([ab])([0-9]{1,19})");
-
-    /// The server's `OpaqueCheckpoint` begins with its version, the cluster id, and the ordinal
-    /// plus 1.
-    private static final int CHECKPOINT_VERSION = 1;
-
-    private static final int ORDINAL_OFFSET = 17;
 
     final boolean backward;
     private final OrderStart start;
@@ -58,24 +50,6 @@ public final class OrderedPlace {
         return backward || ordinal != 0
                 ? start.setOrdinal(backward ? ordinal + 1 : ordinal - 1).build()
                 : start.build();
-    }
-
-    /// {@return the ordinal just before the place of a forward reader; -1 at the beginning}
-    ///
-    /// @param text from [#checkpoint()]
-    /// @throws IllegalArgumentException if it is something else
-    public static long ordinalOf(String text) {
-        OrderStart start = atCheckpoint(text, false);
-        if (start.hasOrdinal()) {
-            return start.getOrdinal();
-        }
-        ByteBuffer bytes =
-                ByteBuffer.wrap(Base64.getUrlDecoder().decode(start.getOpaqueCheckpoint()));
-        if (bytes.limit() < ORDINAL_OFFSET + Long.BYTES || bytes.get(0) != CHECKPOINT_VERSION) {
-            throw new IllegalArgumentException(
-                    "'" + text + "' is not a checkpoint of this release");
-        }
-        return bytes.getLong(ORDINAL_OFFSET) - 1;
     }
 
     /// Throws [IllegalStateException] unless the source can start at a place in the cluster order.

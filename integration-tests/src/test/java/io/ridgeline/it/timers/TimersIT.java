@@ -410,6 +410,36 @@ class TimersIT {
         }
     }
 
+    @Test
+    @Order(Order.DEFAULT + 2)
+    void aScrubByTagKeepsAPendingTimerAndRemovesAnErasedOne() {
+        for (String name : List.of("pending", "erased")) {
+            client.append("scrubbed-1")
+                    .timer(TimerChange.after(name, LONG, "Due").withTag("person", "scrub-" + name))
+                    .send();
+        }
+        Path backup = folder.resolve("scrubbed");
+        cli(cluster).json("backup", "create", backup.toString(), "--timeout", "60s");
+        client.erasures().erase(Erase.tag("person", "scrub-erased"));
+
+        Outcome scrub =
+                cli(cluster)
+                        .run(
+                                "backup",
+                                "scrub",
+                                backup.toString(),
+                                "--tag",
+                                "person=scrub-pending",
+                                "--yes",
+                                "--timeout",
+                                "60s");
+
+        assertThat(scrub.exit()).as("%s", scrub).isZero();
+        assertThat(store.pending("scrubbed-1")).containsExactly("pending");
+        assertThat(ByteSearch.inBackups(backup, "scrub-pending")).isNotEmpty();
+        assertThat(ByteSearch.inBackups(backup, "scrub-erased")).isEmpty();
+    }
+
     private Cli cli(LocalCluster nodes) {
         return Cli.inThisJvm(folder, nodes.node(1).port());
     }

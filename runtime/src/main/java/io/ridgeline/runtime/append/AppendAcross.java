@@ -35,14 +35,13 @@ record AppendAcross(
     /// The request, the parts with their tags, and the part that is on its way.
     private static final int COPIES_IN_MEMORY = 3;
 
-    CompletableFuture<EncodedMessage> start(byte[] message, long callDeadlineNanos) {
+    CompletableFuture<EncodedMessage> start(
+            byte[] message, long callDeadlineNanos, TraceHeaders trace) {
         AppendRequestParser.ParsedParts request;
         try {
             request =
                     AppendRequestParser.parseParts(
-                            message,
-                            dependencies.limits(),
-                            dependencies.arrival(TraceHeaders.NONE));
+                            message, dependencies.limits(), dependencies.arrival(trace));
         } catch (MalformedProtoException e) {
             throw RefusedException.invalid(
                     "message", "is not an AppendAcrossRequest: " + e.getMessage());

@@ -173,9 +173,9 @@ public final class AppendService {
     ///
     /// @throws RefusedException if it is malformed
     public CompletableFuture<EncodedMessage> appendAcross(
-            byte[] message, CallAccess caller, long deadlineNanos) {
+            byte[] message, CallAccess caller, long deadlineNanos, TraceHeaders trace) {
         return new AppendAcross(dependencies, context, admission, driver, caller)
-                .start(message, deadlineNanos);
+                .start(message, deadlineNanos, trace);
     }
 
     /// Parses an `AppendRequest` that another feature submits, with the checks of an `Append` call.

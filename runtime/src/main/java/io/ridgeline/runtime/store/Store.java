@@ -169,7 +169,7 @@ public final class Store {
     public CompletableFuture<EncodedMessage> appendAcross(byte[] request) {
         return run(
                 EventStoreGrpc.getAppendAcrossMethod(),
-                caller -> node.appends().appendAcross(request, caller, deadlineNanos));
+                caller -> node.appends().appendAcross(request, caller, deadlineNanos, trace));
     }
 
     /// Appends the first transactions of an encoded `AppendInOrderRequest`.

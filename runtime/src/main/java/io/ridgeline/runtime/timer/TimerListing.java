@@ -8,7 +8,9 @@ import io.ridgeline.engine.timer.TimerIndex;
 import io.ridgeline.engine.timer.TimerRecord;
 import io.ridgeline.runtime.read.ReadSnapshot;
 import io.ridgeline.runtime.read.log.ConfirmedLog;
+import io.ridgeline.runtime.read.merge.OpaqueCheckpoint;
 import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.refusal.Require;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.storage.Direction;
@@ -35,6 +37,7 @@ final class TimerListing {
     private final ReadSnapshot snapshot;
     private final TimerView view;
     private final Deadline deadline;
+    private final long atOrdinal;
     private final ListTimersResponse.Builder response = ListTimersResponse.newBuilder();
     private long bytes;
 
@@ -50,6 +53,17 @@ final class TimerListing {
         this.snapshot = snapshot;
         this.view = view;
         this.deadline = deadline;
+        atOrdinal = ordinalOf(request);
+    }
+
+    /// {@return the ordinal at which timers must be pending; `Long.MAX_VALUE` for now}
+    private static long ordinalOf(ListTimersRequest request) {
+        if (request.getAtCheckpoint().isEmpty()) {
+            return request.hasAtOrdinal() ? request.getAtOrdinal() : Long.MAX_VALUE;
+        }
+        Require.valid(
+                !request.hasAtOrdinal(), "at_checkpoint", "cannot be combined with at_ordinal");
+        return OpaqueCheckpoint.decode("at_checkpoint", request.getAtCheckpoint()).ordinal();
     }
 
     ListTimersResponse list() {
@@ -128,9 +142,6 @@ final class TimerListing {
         return (stream == null || stream.equals(timer.subject()))
                 && view.isVisible(timer)
                 && (!request.getOnlyDue() || view.isDue(timer))
-                && new PendingTimers(snapshot)
-                        .wasPending(
-                                timer,
-                                request.hasAtOrdinal() ? request.getAtOrdinal() : Long.MAX_VALUE);
+                && new PendingTimers(snapshot).wasPending(timer, atOrdinal);
     }
 }

@@ -7,6 +7,7 @@ import io.ridgeline.engine.query.HiddenEvents;
 import io.ridgeline.engine.request.MetadataStreams;
 import io.ridgeline.engine.request.SnapshotStreams;
 import io.ridgeline.engine.request.SystemNames;
+import io.ridgeline.engine.request.TimerStreams;
 import io.ridgeline.spi.event.Trim;
 import io.ridgeline.spi.storage.Condition;
 import java.util.List;
@@ -21,6 +22,8 @@ class ReservedNamesTest {
         assertThat(SystemNames.isReserved(ReservedNames.PREFIX)).isTrue();
         assertThat(ReservedNames.METADATA_PREFIX + "a").isEqualTo(MetadataStreams.of("a"));
         assertThat(ReservedNames.NOTICE_PREFIX + "a").isEqualTo(NoticeStreams.of("a"));
+        assertThat(TimerStreams.subjectOf(ReservedNames.TIMER_PREFIX + "a/b/name"))
+                .isEqualTo("a/b");
         assertThat(SnapshotStreams.subjectOf(ReservedNames.SNAPSHOT_PREFIX + "a")).isEqualTo("a");
         assertThat(
                         List.of(

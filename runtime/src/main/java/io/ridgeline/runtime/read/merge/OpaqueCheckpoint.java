@@ -24,7 +24,7 @@ import java.util.zip.CRC32C;
 /// @param histories the history of each partition, where it is not 0
 /// @param sequences the last event of each partition that is behind the place, too. Empty unless
 ///   the reader began after a `Position`, and has not passed all of its places
-record OpaqueCheckpoint(
+public record OpaqueCheckpoint(
         UUID cluster,
         long ordinal,
         SortedMap<PartitionId, Integer> histories,
@@ -72,7 +72,7 @@ record OpaqueCheckpoint(
     ///
     /// @param field the request field, for the error message
     /// @throws RefusedException if it is not one
-    static OpaqueCheckpoint decode(String field, String text) {
+    public static OpaqueCheckpoint decode(String field, String text) {
         try {
             return decode(text.strip());
         } catch (IllegalArgumentException | MalformedDataException _) {
