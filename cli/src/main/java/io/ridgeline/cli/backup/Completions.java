@@ -67,7 +67,8 @@ final class Completions {
                                                         plan.erasures()
                                                                 .known()
                                                                 .apply(partition, each)));
-                                missing.merge(tag, -events(each), Long::sum);
+                                missing.merge(
+                                        tag, (long) -LateParts.countedEvents(part), Long::sum);
                                 missing.remove(tag, 0L);
                             });
                 }

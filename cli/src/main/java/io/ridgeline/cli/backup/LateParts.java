@@ -1,5 +1,6 @@
 package io.ridgeline.cli.backup;
 
+import io.ridgeline.api.forms.ReservedNames;
 import io.ridgeline.client.TransactionTag;
 import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.Tag;
@@ -7,6 +8,7 @@ import io.ridgeline.spi.event.Transaction;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /// Picks the parts of transactions over several keys from the transactions that follow a cut in one
 /// partition.
@@ -22,6 +24,16 @@ final class LateParts {
     boolean accept(Transaction transaction) {
         return keys.add(transaction.partitionKey())
                 && (transaction.firstEvent().isErased() || tagOf(transaction).isPresent());
+    }
+
+    /// {@return the number of events with which a part counts in its tag} The records of timers do
+    /// not count.
+    static int countedEvents(Transaction part) {
+        return IntStream.range(0, part.streams().size())
+                .filter(place ->
+                        !part.streams().get(place).stream().startsWith(ReservedNames.TIMER_PREFIX))
+                .map(part::eventCount)
+                .sum();
     }
 
     /// {@return the transaction of which this one is a part, if any of its events still tells}

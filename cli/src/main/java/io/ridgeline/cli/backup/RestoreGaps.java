@@ -146,7 +146,7 @@ public final class RestoreGaps {
     }
 
     private static List<String> keys(Transaction part) {
-        return Collections.nCopies(part.eventCount(), part.partitionKey());
+        return Collections.nCopies(LateParts.countedEvents(part), part.partitionKey());
     }
 
     private static long createdMicros(Transaction part) {

@@ -16,11 +16,12 @@ import java.util.TreeMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/// Stores the [TimerProgress] of a partition in its own log. A restore or a recovery keeps a prefix
-/// of that log, so a record that survives is still true.
+/// Stores the [TimerProgress] of a partition in its own log. A restore keeps a prefix of that log,
+/// so a record that survives is still true. Damage can take the end of a timer from the middle, so
+/// a record is valid only in its histories.
 ///
 /// The data of a record is: u8 format 1, u32 partition, varint number of logs, and for each u32
-/// partition, and sequence, minute and last minute as zigzag varints.
+/// partition, u32 history, and sequence, minute and last minute as zigzag varints.
 public final class ProgressRecords {
     /// The stream of the records, and their type. Their partition key begins with it.
     public static final String STREAM = "$timer-progress";
@@ -57,10 +58,9 @@ public final class ProgressRecords {
                     logs.select(
                             owner, TimerIndex.ofType(STREAM), next, Direction.BACKWARD, PAGE_BYTES);
             for (Entry entry : page) {
-                SortedMap<PartitionId, TimerProgress> found =
-                        decode(entry.transaction().firstEvent(), owner);
-                if (found != null) {
-                    return found;
+                ByteReader content = contentOf(entry.transaction().firstEvent(), owner);
+                if (content != null) {
+                    return decode(content, logs);
                 }
             }
             next = page.isEmpty() ? -1 : page.getLast().transaction().firstSequence() - 1;
@@ -69,20 +69,24 @@ public final class ProgressRecords {
     }
 
     /// A parent's last record can arrive in its child, which may have more keys.
-    private static @Nullable SortedMap<PartitionId, TimerProgress> decode(
-            Events event, PartitionId owner) {
+    private static @Nullable ByteReader contentOf(Events event, PartitionId owner) {
         if (!event.type().equals(STREAM) || event.dataLength() == 0) {
             return null;
         }
         ByteReader in = new ByteReader(event.data());
-        if (in.u8() != FORMAT || in.u32() != owner.value()) {
-            return null;
-        }
+        return in.u8() == FORMAT && in.u32() == owner.value() ? in : null;
+    }
+
+    /// {@return the progress in a record; null if a log has had a loss since}
+    private static @Nullable SortedMap<PartitionId, TimerProgress> decode(
+            ByteReader in, TimerLogs logs) {
         SortedMap<PartitionId, TimerProgress> all = new TreeMap<>();
         for (int left = in.count(Integer.BYTES); left > 0; left--) {
-            all.put(
-                    new PartitionId(in.u32()),
-                    new TimerProgress(in.zigzag(), in.zigzag(), in.zigzag()));
+            PartitionId log = new PartitionId(in.u32());
+            if (in.u32() != logs.history(log)) {
+                return null;
+            }
+            all.put(log, new TimerProgress(in.zigzag(), in.zigzag(), in.zigzag()));
         }
         return all;
     }
@@ -96,6 +100,7 @@ public final class ProgressRecords {
         out.varint(progress.size());
         progress.forEach((log, each) -> {
             out.u32(log.value());
+            out.u32(logs.history(log));
             out.zigzag(each.sequence());
             out.zigzag(each.minute());
             out.zigzag(each.lastMinute());

@@ -19,6 +19,9 @@ public interface TimerLogs {
     /// {@return whether a partition key belongs to the partition}
     boolean owns(String partitionKey);
 
+    /// {@return the history of a log, which rises with each loss}
+    int history(PartitionId log);
+
     /// {@return the last confirmed sequence of a log; −1 if there is none}
     long lastSequence(PartitionId log);
 

@@ -5,6 +5,7 @@ import io.ridgeline.engine.request.AppendResult;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.storage.Entry;
+import io.ridgeline.spi.storage.StorageException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -38,7 +39,10 @@ public final class TimerScheduler {
     /// @param queuedMax the number of timers in memory at which it loads no further page
     /// @param writesMax the number of writes that are under way at a time
     /// @param workPerSave the number of records after which it stores its progress
-    public record Limits(int queuedMax, int writesMax, int pageBytes, int workPerSave) {}
+    /// @param lookupMinutesMax the time from which on reading all timers is cheaper than looking up
+    ///   each hour
+    public record Limits(
+            int queuedMax, int writesMax, int pageBytes, int workPerSave, long lookupMinutesMax) {}
 
     /// An append for the partition.
     ///
@@ -59,9 +63,10 @@ public final class TimerScheduler {
             PartitionId log,
             long sequence,
             TimerProgress foundFrom,
+            boolean isRetry,
             boolean hasEvent) {
         Queued again(long time, boolean isStored) {
-            return new Queued(time, due, log, sequence, foundFrom, hasEvent || isStored);
+            return new Queued(time, due, log, sequence, foundFrom, true, hasEvent || isStored);
         }
     }
 
@@ -85,6 +90,11 @@ public final class TimerScheduler {
     private long rewindAt = Long.MAX_VALUE;
     private long forgottenDue = Long.MAX_VALUE;
     private long held;
+
+    /// The number of timers in the queue whose last attempt has failed.
+    private int retrying;
+
+    private @Nullable StorageException failure;
     private long savedWork;
     private boolean isSaving;
     private boolean hasMore;
@@ -101,17 +111,32 @@ public final class TimerScheduler {
     private void beginAt(SortedMap<PartitionId, TimerProgress> progress) {
         long minute = TimerIndex.minuteOf(gate.time().wall());
         progress.forEach((log, from) ->
-                cursors.put(log, new TimerCursor(logs, log, from, minute, limits.pageBytes())));
+                cursors.put(
+                        log,
+                        new TimerCursor(
+                                logs,
+                                log,
+                                isFarBehind(from, minute) ? TimerProgress.NONE : from,
+                                minute,
+                                limits.pageBytes())));
         queue.clear();
         firing.clear();
         forgotten.clear();
         rewindAt = Long.MAX_VALUE;
         forgottenDue = Long.MAX_VALUE;
         held = 0;
+        retrying = 0;
         savedWork = 0;
     }
 
-    /// Does a limited amount of work. If a read throws, the next step repeats it.
+    /// That happens after a clock has been at 1970 for a moment.
+    private boolean isFarBehind(TimerProgress progress, long minute) {
+        return Math.min(minute, progress.lastMinute()) - limits.lookupMinutesMax()
+                > progress.minute();
+    }
+
+    /// Does a limited amount of work. If a read throws, a later step repeats it. A failure of the
+    /// storage is thrown at the end, so that one damaged record holds up no other timer (J7).
     ///
     /// @param next has a known time
     /// @param writesMax the number of timers to fire at most
@@ -120,9 +145,12 @@ public final class TimerScheduler {
         long lastWanted = TimerIndex.minuteOf(now + LOOKAHEAD_MICROS);
         boolean rewinds =
                 (held > 0 && next.differsFrom(gate))
-                        || now >= rewindAt
+                        || (now >= rewindAt && !hasMore())
                         || cursors.values().stream()
-                                .anyMatch(each -> each.isFarAheadOf(lastWanted));
+                                .anyMatch(each ->
+                                        each.isFarAheadOf(lastWanted)
+                                                || isFarBehind(
+                                                        each.progress(), TimerIndex.minuteOf(now)));
         gate = next;
         if (rewinds) {
             beginAt(progress());
@@ -131,21 +159,34 @@ public final class TimerScheduler {
         hasMore = load(lastWanted);
         fire(Math.min(writesMax, limits.writesMax() - firing.size()), writer);
         saveProgress(writer);
+        StorageException failed = failure;
+        if (failed != null) {
+            failure = null;
+            throw failed;
+        }
     }
 
     /// Timers are loaded before any fires, so they usually fire in the order of their times.
     private boolean load(long lastWanted) {
         boolean isIncomplete = false;
         for (TimerCursor cursor : cursors.values()) {
-            boolean mayHaveMore = true;
-            for (int pages = 0; pages < PAGES_PER_STEP && mayHaveMore && hasRoom(); pages++) {
-                // Both advance, so that neither a stream of new timers nor a backlog starves.
-                boolean inLog = cursor.followLog(this::add);
-                mayHaveMore = cursor.followTime(lastWanted, this::add) || inLog;
+            try {
+                isIncomplete |= load(cursor, lastWanted);
+            } catch (StorageException e) {
+                failure = e;
             }
-            isIncomplete |= mayHaveMore && hasRoom();
         }
         return isIncomplete;
+    }
+
+    private boolean load(TimerCursor cursor, long lastWanted) {
+        boolean mayHaveMore = true;
+        for (int pages = 0; pages < PAGES_PER_STEP && mayHaveMore && hasRoom(); pages++) {
+            // Both advance, so that neither a stream of new timers nor a backlog starves.
+            boolean inLog = cursor.followLog(this::add);
+            mayHaveMore = cursor.followTime(lastWanted, this::add) || inLog;
+        }
+        return mayHaveMore && hasRoom();
     }
 
     private boolean hasRoom() {
@@ -154,14 +195,14 @@ public final class TimerScheduler {
 
     private void add(TimerRecord timer, TimerProgress foundFrom) {
         long due = timer.setting().dueMicros();
-        queue.add(new Queued(due, due, timer.log(), timer.sequence(), foundFrom, false));
+        queue.add(new Queued(due, due, timer.log(), timer.sequence(), foundFrom, false, false));
     }
 
     private void fire(int writesMax, Consumer<Write> writer) {
         int writes = 0;
         for (int checks = 0; checks < CHECKS_PER_STEP && writes < writesMax && isDue(); checks++) {
-            TimerRecord timer = readIfPending(queue.element());
-            Queued next = queue.remove();
+            Queued next = queue.element();
+            TimerRecord timer = takeIfPending();
             if (timer != null && mayFire(next, timer)) {
                 long now = gate.time().wall();
                 firing.add(next);
@@ -177,6 +218,25 @@ public final class TimerScheduler {
 
     private boolean isDue() {
         return !queue.isEmpty() && gate.isDue(queue.element().at);
+    }
+
+    /// Removes the first timer from the queue, unless its whole log cannot be read.
+    private @Nullable TimerRecord takeIfPending() {
+        try {
+            TimerRecord timer = readIfPending(queue.element());
+            Queued _ = take();
+            return timer;
+        } catch (StorageException e) {
+            failure = e;
+            retry(take().again(gate.time().wall() + RETRY_MICROS, false));
+            return null;
+        }
+    }
+
+    private Queued take() {
+        Queued first = queue.remove();
+        retrying -= first.isRetry ? 1 : 0;
+        return first;
     }
 
     private @Nullable TimerRecord readIfPending(Queued queued) {
@@ -239,7 +299,8 @@ public final class TimerScheduler {
 
     /// Timers that cannot fire leave half of the memory to the others (J7).
     private void retry(Queued queued) {
-        if (queue.size() < limits.queuedMax() / 2) {
+        if (retrying < limits.queuedMax() / 2) {
+            retrying++;
             queue.add(queued);
         } else {
             forgotten.merge(queued.log, queued.foundFrom, TimerProgress::earliest);

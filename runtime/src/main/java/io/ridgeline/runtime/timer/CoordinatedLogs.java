@@ -57,6 +57,11 @@ record CoordinatedLogs(PartitionTable table, Partition owner, PartitionView begi
     }
 
     @Override
+    public int history(PartitionId log) {
+        return find(log).published().history();
+    }
+
+    @Override
     public long lastSequence(PartitionId log) {
         return ConfirmedLog.readableState(find(log)).lastVisibleSequence();
     }

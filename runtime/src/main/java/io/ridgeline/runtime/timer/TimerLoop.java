@@ -79,6 +79,7 @@ public final class TimerLoop {
     private static final class Term {
         final CoordinatedLogs logs;
         final List<Partition> lineage;
+        final List<Integer> histories;
         boolean isSearched;
         boolean hasTimers;
         @Nullable TimerScheduler scheduler;
@@ -86,13 +87,18 @@ public final class TimerLoop {
         Term(CoordinatedLogs logs) {
             this.logs = logs;
             lineage = logs.owner().withAncestors();
+            histories = readHistories();
+        }
+
+        private List<Integer> readHistories() {
+            return lineage.stream().map(log -> log.published().history()).toList();
         }
 
         boolean continuesIn(PartitionView state) {
             PartitionView begin = logs.begin();
             return isCoordinated(state)
                     && state.epoch() == begin.epoch()
-                    && state.history() == begin.history()
+                    && readHistories().equals(histories)
                     && Objects.equals(state.origin(), begin.origin());
         }
     }
@@ -163,7 +169,8 @@ public final class TimerLoop {
                 }
             }
         } catch (RuntimeException e) {
-            onFailure(e);
+            LOG.error("internal error while firing timers", e);
+            pause = WATCH_INTERVAL;
         } finally {
             thread.schedule(pause, this::run);
         }
@@ -176,19 +183,26 @@ public final class TimerLoop {
         obstacle = null;
         List<Term> active = activeTerms(table, before);
         RetentionClock.Reading now =
-                active.isEmpty()
-                        ? RetentionClock.Reading.UNKNOWN
-                        : time.read(resumption.stamp().acceptedMicros());
-        boolean hasMore = false;
-        if (!now.equals(RetentionClock.Reading.UNKNOWN)) {
-            hasMore = step(table, active, now, before);
-        } else if (!active.isEmpty()) {
-            meet("no majority of the nodes agrees on the time", before);
-        }
+                active.isEmpty() ? RetentionClock.Reading.UNKNOWN : readTime(before);
+        boolean hasMore =
+                !now.equals(RetentionClock.Reading.UNKNOWN) && step(table, active, now, before);
         if (System.nanoTime() - statusAtNanos >= STATUS_NANOS) {
             publishStatus(table, active, now);
         }
         return hasMore;
+    }
+
+    private RetentionClock.Reading readTime(@Nullable Obstacle before) {
+        try {
+            RetentionClock.Reading now = time.read(resumption.stamp().acceptedMicros());
+            if (now.equals(RetentionClock.Reading.UNKNOWN)) {
+                meet("no majority of the nodes agrees on the time", before);
+            }
+            return now;
+        } catch (RefusedException | StorageException e) {
+            meet(causeOf(e, before), before);
+            return RetentionClock.Reading.UNKNOWN;
+        }
     }
 
     private List<Term> activeTerms(PartitionTable table, @Nullable Obstacle before) {
@@ -276,7 +290,8 @@ public final class TimerLoop {
                             Math.clamp(queuedMax, QUEUED_MIN, Integer.MAX_VALUE),
                             WRITES_PER_ROUND,
                             64 << 10,
-                            1_000);
+                            1_000,
+                            TimeUnit.DAYS.toMinutes(365));
             term.scheduler = new TimerScheduler(term.logs, limits, gate);
         }
         return term.scheduler;
@@ -297,11 +312,6 @@ public final class TimerLoop {
         for (Runnable result = results.poll(); result != null; result = results.poll()) {
             result.run();
         }
-    }
-
-    private void onFailure(RuntimeException failure) {
-        Obstacle before = status.obstacle;
-        meet(causeOf(failure, before), before);
     }
 
     private String causeOf(RuntimeException failure, @Nullable Obstacle before) {

@@ -36,6 +36,11 @@ record SimTimerLogs(SimCluster cluster, SimNode node, PartitionId partition) imp
     }
 
     @Override
+    public int history(PartitionId log) {
+        return state(log).history();
+    }
+
+    @Override
     public long lastSequence(PartitionId log) {
         return state(log).lastVisibleSequence();
     }

@@ -79,7 +79,8 @@ public final class TimerRun {
                         random.chance(0.5) ? 4 : 1_000,
                         random.between(2, 8),
                         400,
-                        random.between(1, 8));
+                        random.between(1, 8),
+                        random.chance(0.5) ? 24 * 60 : Integer.MAX_VALUE);
         nodes =
                 cluster.nodes().stream()
                         .map(node -> new TimerNode(cluster, node, limits, this::isLocked))

@@ -207,9 +207,13 @@ final class Transaction {
     }
 
     private Future<List<AppendResponse>> submit(List<AppendRequest> requests, boolean enforces) {
+        TraceHeaders trace =
+                TraceHeaders.of(
+                        exchange.request().getHeader(TraceHeaders.PARENT),
+                        exchange.listHeader(TraceHeaders.STATE).orElse(null));
         if (requests.size() != 1) {
             var across = AppendAcrossRequest.newBuilder().addAllParts(requests).build();
-            return exchange.ask(store -> store.appendAcross(across))
+            return exchange.ask(store -> store.inTrace(trace).appendAcross(across))
                     .map(AppendAcrossResponse::getPartsList);
         }
         AppendRequest request = requests.getFirst();
@@ -217,10 +221,6 @@ final class Transaction {
             var metadata = SetStreamMetadataRequest.newBuilder().setAppend(request).build();
             return exchange.ask(store -> store.setMetadata(metadata)).map(List::of);
         }
-        TraceHeaders trace =
-                TraceHeaders.of(
-                        exchange.request().getHeader(TraceHeaders.PARENT),
-                        exchange.listHeader(TraceHeaders.STATE).orElse(null));
         return exchange.ask(store -> store.inTrace(trace).append(request)).map(List::of);
     }
 

@@ -29,7 +29,7 @@ public record ErasureChecks(Deployment cluster, Events events) {
                 assertThat(front.isErasureFinished()).as("the receipt through %s", front).isTrue());
         requireAbsent(cluster.storages()::find);
         // This shows that the search can find anything.
-        events.readable().stream()
+        events.withSecrets().stream()
                 .findFirst()
                 .ifPresent(kept ->
                         assertThat(cluster.storages().find(List.of(kept.secret())))

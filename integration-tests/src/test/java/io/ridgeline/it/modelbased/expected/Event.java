@@ -20,6 +20,11 @@ public record Event(
     /// The data of the event of a timer, which has no secret.
     public static final String OF_TIMER = "{}";
 
+    /// {@return whether its data contains its secret}
+    public boolean hasSecret() {
+        return !data.equals(OF_TIMER);
+    }
+
     /// {@return the event as readers get it while it is neither skipped nor erased}
     public ShownEvent shown() {
         return new ShownEvent(stream, version, id.toString(), type, person, data, "");

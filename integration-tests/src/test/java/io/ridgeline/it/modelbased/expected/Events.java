@@ -66,13 +66,16 @@ public final class Events {
         return present().stream().filter(event -> event.stream().equals(stream)).toList();
     }
 
-    /// {@return the events whose content can be read, without stream metadata and the events of
-    /// timers}
+    /// {@return the events whose content can be read, without stream metadata}
     public List<Event> readable() {
         return present().stream()
                 .filter(event -> !isPlaceholder(event) && !event.stream().isMetadata())
-                .filter(event -> !event.data().equals(Event.OF_TIMER))
                 .toList();
+    }
+
+    /// {@return the readable events that a search for their secrets finds}
+    public List<Event> withSecrets() {
+        return readable().stream().filter(Event::hasSecret).toList();
     }
 
     public List<Event> erased() {

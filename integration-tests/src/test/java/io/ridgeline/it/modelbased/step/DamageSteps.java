@@ -25,7 +25,7 @@ final class DamageSteps {
             Event event =
                     run.choices()
                             .of(
-                                    run.events().readable(),
+                                    run.events().withSecrets(),
                                     each -> Draft.STREAMS.contains(each.stream()));
             damage(run, event.toString(), Draft.spotOf(event), true);
             return;

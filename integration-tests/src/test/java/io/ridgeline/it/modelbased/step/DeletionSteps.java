@@ -144,7 +144,7 @@ final class DeletionSteps {
 
     /// Erases an event that waits in a member's queue for its next attempt.
     static void eraseDuringRetries(Run run) {
-        Event event = run.choices().of(run.events().readable());
+        Event event = run.choices().of(run.events().withSecrets());
         GroupDefinition definition =
                 new GroupDefinition(
                         "retrying",

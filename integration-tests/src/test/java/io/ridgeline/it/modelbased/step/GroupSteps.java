@@ -61,6 +61,7 @@ final class GroupSteps {
         }
         Optional<Event> failing =
                 run.choices().shuffled(group.waiting()).stream()
+                        .filter(Event::hasSecret)
                         .limit(run.choices().between(0, 1))
                         .findFirst();
         run.send(
