@@ -78,6 +78,23 @@ class HttpTimersIT {
     }
 
     @Test
+    void timersUnderSeveralKeysContinueTheTraceOfTheRequest() {
+        String trace = "4bf92f3577b34da6a3ce929d0e0e4737";
+        http.with(
+                        "{'events':[{'stream':'traced-a','type':'T','data':{}},{'stream':'traced-b','type':'T','data':{}}],'timers':[{'stream':'traced-a','name':'t','type':'Rang','delaySeconds':86400}]}")
+                .header("traceparent", "00-" + trace + "-00f067aa0ba902b7-01")
+                .post("/transactions")
+                .then()
+                .statusCode(201);
+
+        assertThat(
+                        http.read("/streams/traced-a/timers")
+                                .at("/timers/0/metadata/traceparent")
+                                .asText())
+                .contains(trace);
+    }
+
+    @Test
     void aRepeatNeitherSetsNorCancelsAgain() {
         String url = "/streams/repeated/timers/t";
         String withId =

@@ -33,6 +33,7 @@ final class TimerScenarios {
                                 "TIMER_REPEAT_IGNORES_TIME",
                                 "TIMER_RESUMES",
                                 "TIMER_STAYS_PAUSED",
+                                "TIMER_SURVIVES_DAMAGE",
                                 "TIMER_WAITS_FOR_ITS_TIME"),
                         new Scenario.Setup(1),
                         driver -> {

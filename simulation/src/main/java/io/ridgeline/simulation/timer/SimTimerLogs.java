@@ -17,11 +17,16 @@ import io.ridgeline.spi.storage.Selection;
 import io.ridgeline.spi.storage.StorageException;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// The logs of a partition on a simulated node. Like an index, they omit the transactions that a
 /// selection does not want, also if the storage has none.
-record SimTimerLogs(SimCluster cluster, SimNode node, PartitionId partition) implements TimerLogs {
+///
+/// @param isDamaged tells the keys whose streams cannot be looked up
+record SimTimerLogs(
+        SimCluster cluster, SimNode node, PartitionId partition, Predicate<String> isDamaged)
+        implements TimerLogs {
     @Override
     public List<PartitionId> parentsOf(PartitionId log) {
         return cluster.lineage().parentsOf(log);
@@ -88,6 +93,9 @@ record SimTimerLogs(SimCluster cluster, SimNode node, PartitionId partition) imp
 
     @Override
     public long nextVersion(StreamKey stream) {
+        if (isDamaged.test(stream.partitionKey())) {
+            throw new StorageException(StorageException.Kind.DAMAGED, "cannot look up " + stream);
+        }
         return logs().flatMap(log ->
                         reader(log).stream(stream, Long.MAX_VALUE, Direction.BACKWARD, end(log), 1)
                                 .stream())

@@ -37,6 +37,10 @@ final class TimerNode {
     private final SimCluster cluster;
     private final SimNode node;
     private final SeededRandom random;
+
+    /// Whether the timers of the locked key cannot even be read.
+    private final boolean hasDamage;
+
     private final TimerScheduler.Limits limits;
     private final Predicate<String> isLocked;
     private final SortedMap<PartitionId, Term> terms = new TreeMap<>();
@@ -53,6 +57,7 @@ final class TimerNode {
         this.cluster = cluster;
         this.node = node;
         random = cluster.split("timer-writes", node.index());
+        hasDamage = random.chance(0.3);
         this.limits = limits;
         this.isLocked = isLocked;
     }
@@ -105,7 +110,9 @@ final class TimerNode {
         try {
             Term term = terms.get(partition);
             if (term == null || term.epoch != epoch) {
-                SimTimerLogs logs = new SimTimerLogs(cluster, node, partition);
+                SimTimerLogs logs =
+                        new SimTimerLogs(
+                                cluster, node, partition, key -> hasDamage && isLocked.test(key));
                 term = new Term(epoch, new TimerScheduler(logs, limits, gate));
                 terms.put(partition, term);
             }
