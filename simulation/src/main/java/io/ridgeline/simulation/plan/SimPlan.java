@@ -57,8 +57,9 @@ public record SimPlan(
     /// The seed from which on lookups wait for the disk.
     public static final long COLD_SEEDS_FROM = 4_000_000;
 
-    /// The seed from which on clients only set and cancel timers.
-    public static final long TIMER_SEEDS_FROM = 5_000_000;
+    /// The seed from which on clients only set and cancel timers. It lies beyond the random seeds
+    /// and the regression seeds, so that these keep their clients.
+    public static final long TIMER_SEEDS_FROM = 5_000_000_000L;
 
     public SimPlan {
         replicas = List.copyOf(replicas);

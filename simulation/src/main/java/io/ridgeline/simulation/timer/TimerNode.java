@@ -136,7 +136,17 @@ final class TimerNode {
                             0,
                             () -> write.onResult().accept(new AppendResult.StorageFull(partition)));
         } else {
-            submit(partition, write.transaction(), write.conditions(), write.onResult());
+            // A slow thread leaves clients the time to cancel the timer.
+            long delayNanos = random.chance(0.2) ? random.between(0L, 2 * SECOND) : 0;
+            cluster.queue()
+                    .after(
+                            delayNanos,
+                            () ->
+                                    submit(
+                                            partition,
+                                            write.transaction(),
+                                            write.conditions(),
+                                            write.onResult()));
         }
     }
 
