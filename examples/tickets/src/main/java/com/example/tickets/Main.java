@@ -1,6 +1,7 @@
 package com.example.tickets;
 
 import com.sun.net.httpserver.HttpServer;
+import io.ridgeline.client.GroupStart;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.process.ProcessRunner;
 import java.io.IOException;
@@ -24,8 +25,8 @@ public final class Main {
         BoxOffice office = new BoxOffice(client);
         Tickets tickets = new Tickets(client, JdbcConnectionPool.create("jdbc:h2:mem:tickets;DB_CLOSE_DELAY=-1;DB_CLOSE_ON_EXIT=FALSE", "", ""));
         Duration timeout = Duration.ofSeconds(Long.parseLong(args[2]));
-        // The process starts before the first request, since a new one begins at the end of the log.
-        ProcessRunner<Checkout, Checkout.Event> checkouts = ProcessRunner.builder(client, Checkout.process(office, timeout)).build().start();
+        // By default, a new process begins at the end of the log. If no node is up yet, that could be after the first bookings.
+        ProcessRunner<Checkout, Checkout.Event> checkouts = ProcessRunner.builder(client, Checkout.process(office, timeout)).from(GroupStart.START).build().start();
 
         HttpServer http = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), Integer.parseInt(args[1])), 0);
         http.createContext("/", new Api(office, tickets));
