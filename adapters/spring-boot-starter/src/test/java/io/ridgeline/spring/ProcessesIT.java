@@ -19,6 +19,7 @@ import io.ridgeline.testkit.TestStore;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -98,6 +99,17 @@ class ProcessesIT {
         return client.read(Source.stream(stream)).linearizable().stream()
                 .map(RecordedEvent::type)
                 .toList();
+    }
+
+    @Test
+    void keyAfterPassesOverOtherStreamsWithoutReadingThem(TestStore store) {
+        RidgelineClient client = store.client();
+        client.append("bank").event("Placed", "[1]").send();
+        client.append("order-1").event("Placed", "{}").send();
+        client.append("bank").event("Paid", "{\"order\":1}").send();
+        store.awaitIdle();
+
+        assertThat(types(client, "order-1")).containsExactly("Placed", "Shipped");
     }
 
     /// The repeat has the same process, and an empty store.

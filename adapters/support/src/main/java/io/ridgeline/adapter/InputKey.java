@@ -1,7 +1,9 @@
 package io.ridgeline.adapter;
 
 import io.ridgeline.adapter.process.OnInput;
-import io.ridgeline.client.RecordedEvent;
+import io.ridgeline.client.process.ProcessDefinition;
+import io.ridgeline.client.process.ProcessState;
+import io.ridgeline.client.typed.Changes;
 import io.ridgeline.client.typed.EventTypes;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
@@ -12,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the key of an input, as its [OnInput] says.
@@ -65,12 +68,20 @@ final class InputKey {
         return found.get(0);
     }
 
-    /// {@return the key; null to pass over the input}
-    @Nullable String of(Object input, RecordedEvent recorded) {
-        if (!prefix.isEmpty()) {
-            String stream = recorded.stream();
-            return stream.startsWith(prefix) ? stream.substring(prefix.length()) : null;
+    /// Adds the decision on the input to a process.
+    <S extends ProcessState<S, E>, E, I> void addTo(
+            ProcessDefinition.Builder<S, E> process,
+            Class<I> input,
+            BiFunction<S, I, Changes<E>> decide) {
+        if (prefix.isEmpty()) {
+            process.onInput(input, (record, recorded) -> componentOf(record), decide);
+        } else {
+            process.onInputByStream(input, prefix, decide);
         }
+    }
+
+    /// {@return the key; null to pass over the input}
+    private @Nullable String componentOf(Object input) {
         try {
             Object key = Objects.requireNonNull(components.get(input.getClass())).get(input);
             return key instanceof Enum<?> constant ? constant.name() : Objects.toString(key, null);

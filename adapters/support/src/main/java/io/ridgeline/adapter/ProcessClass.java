@@ -155,9 +155,9 @@ public final class ProcessClass {
             } else {
                 InputKey key =
                         new InputKey(method, parameters[1], List.of(manager.streamPrefixes()));
-                builder.onInput(
+                key.addTo(
+                        builder,
                         parameters[1],
-                        key::of,
                         (before, input) -> decide(calls, method, before, input));
             }
         }

@@ -66,7 +66,26 @@ final class Decider<S extends ProcessState<S, E>, E> {
             if (!client.isDeleted(stream, "")) {
                 throw e;
             }
+        } catch (DecisionException e) {
+            throw e;
+        } catch (RuntimeException e) {
+            throw withoutContent(InputReference.decode(routed), e);
         }
+    }
+
+    /// The group stores the messages of a failure and of its cause with the inbox, which no erasure
+    /// of the input reaches. A suppressed exception appears only in the application's log.
+    private DecisionException withoutContent(InputReference input, RuntimeException failure) {
+        DecisionException reported =
+                new DecisionException(
+                        "%s has failed with %s on its input, version %d of stream %s; see the application's log"
+                                .formatted(
+                                        process,
+                                        failure.getClass().getName(),
+                                        input.version(),
+                                        input.stream()));
+        reported.addSuppressed(failure);
+        return reported;
     }
 
     private void decide(String stream, RecordedEvent routed) {
@@ -101,7 +120,7 @@ final class Decider<S extends ProcessState<S, E>, E> {
     private Optional<RecordedEvent> read(InputReference reference) {
         Optional<RecordedEvent> input = reference.read(client);
         if (input.isEmpty() && !allowsTrimmed) {
-            throw new IllegalStateException(
+            throw new DecisionException(
                     "%s cannot read its input, version %d of stream %s: a trim has deleted it, or a restore has lost it. Skip it in this group, or allow trimmed inputs"
                             .formatted(process, reference.version(), reference.stream()));
         }
@@ -126,8 +145,8 @@ final class Decider<S extends ProcessState<S, E>, E> {
         return encode(instance, place, process.decide(instance.state(), record), List.of(timer));
     }
 
-    private IllegalStateException unknown(RecordedEvent input) {
-        return new IllegalStateException(
+    private DecisionException unknown(RecordedEvent input) {
+        return new DecisionException(
                 "%s has no decision for the type %s of its input, version %d of stream %s; another release has routed it"
                         .formatted(process, input.type(), input.version(), input.stream()));
     }
@@ -163,7 +182,7 @@ final class Decider<S extends ProcessState<S, E>, E> {
         pending.removeAll(ended);
         pending.addAll(set);
         if (pending.size() > TIMERS_MAX) {
-            throw new IllegalStateException(
+            throw new DecisionException(
                     "an instance of %s would have %d pending timers, expected at most %d"
                             .formatted(process, pending.size(), TIMERS_MAX));
         }

@@ -11,19 +11,28 @@ import java.util.Optional;
 /// Reads the inputs that a process takes from other streams. They can belong to several sealed
 /// interfaces, each with its own upcasters.
 final class InputTypes {
-    private final Map<String, TypedEvents<?>> byType = new HashMap<>();
+    private final Map<String, InputType> byType = new HashMap<>();
+
+    private record InputType(TypedEvents<?> family, ProcessDefinition.KeyFunction keyOf) {}
 
     InputTypes(TypedClient typed, ProcessDefinition<?, ?> process) {
         for (ProcessDefinition.Input<?, ?> input : process.inputs()) {
             if (input.keyOf() != null) {
-                TypedEvents<?> family = typed.familyOf(input.type());
-                EventTypes.of(input.type()).names().forEach(type -> byType.put(type, family));
+                InputType taken = new InputType(typed.familyOf(input.type()), input.keyOf());
+                EventTypes.of(input.type()).names().forEach(type -> byType.put(type, taken));
             }
         }
     }
 
     /// {@return the record of an event; empty if its type is not among the inputs}
     Optional<Object> decode(RecordedEvent event) {
-        return Optional.ofNullable(byType.get(event.type())).flatMap(it -> it.decode(event));
+        return Optional.ofNullable(byType.get(event.type())).flatMap(it -> it.family.decode(event));
+    }
+
+    /// {@return the key of an event's instance; empty to pass over it} It reads the event only if
+    /// the key is in its content.
+    Optional<String> keyOf(RecordedEvent event) {
+        return Optional.ofNullable(byType.get(event.type()))
+                .map(it -> it.keyOf.apply(() -> it.family.decode(event).orElseThrow(), event));
     }
 }

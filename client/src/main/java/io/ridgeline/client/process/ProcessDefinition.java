@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -38,11 +39,17 @@ public final class ProcessDefinition<S extends ProcessState<S, E>, E> {
     private final List<Input<S, E>> inputs;
     private final List<ProcessHandler<E>> handlers;
 
+    /// Finds the instance of an input.
+    interface KeyFunction {
+        /// {@return the key; null to pass over the input}
+        ///
+        /// @param record reads the input, and throws if that fails
+        @Nullable String apply(Supplier<Object> record, RecordedEvent recorded);
+    }
+
     /// @param keyOf null for the event of a timer
     record Input<T, F>(
-            Class<?> type,
-            @Nullable BiFunction<Object, RecordedEvent, @Nullable String> keyOf,
-            BiFunction<T, Object, Changes<F>> decide) {}
+            Class<?> type, @Nullable KeyFunction keyOf, BiFunction<T, Object, Changes<F>> decide) {}
 
     private ProcessDefinition(Builder<S, E> builder) {
         name = builder.name;
@@ -169,14 +176,37 @@ public final class ProcessDefinition<S extends ProcessState<S, E>, E> {
         ///
         /// @param <I> a record of a sealed interface, or a sealed interface for all of its records
         /// @param keyOf returns the key of the instance, or null to pass over the event. Keys
-        ///   become the names of streams, so keep personal data out of them. If it throws, routing
-        ///   stops for all instances
+        ///   become the names of streams, so keep personal data out of them. If it throws, or if
+        ///   the event cannot be read, routing stops for all instances, so prefer
+        ///   [#onInputByStream]
         /// @throws IllegalArgumentException if the class is neither, or already has a decision
         public <I> Builder<S, E> onInput(
                 Class<I> type,
                 BiFunction<I, RecordedEvent, @Nullable String> keyOf,
                 BiFunction<S, I, Changes<E>> decide) {
-            return add(type, (input, recorded) -> keyOf.apply(type.cast(input), recorded), decide);
+            return add(
+                    type,
+                    (input, recorded) -> keyOf.apply(type.cast(input.get()), recorded),
+                    decide);
+        }
+
+        /// Like [#onInput], for inputs whose key is in the name of their stream. They are routed
+        /// without being read, so one that cannot be read parks only its own instance.
+        ///
+        /// @param <I> a record of a sealed interface, or a sealed interface for all of its records
+        /// @param keyAfter the prefix that precedes the key. With `order-`, the stream `order-7`
+        ///   has the key `7`. Events of other streams are passed over. It does not replace
+        ///   [#streamPrefix]
+        /// @throws IllegalArgumentException if the class is neither, or already has a decision
+        public <I> Builder<S, E> onInputByStream(
+                Class<I> type, String keyAfter, BiFunction<S, I, Changes<E>> decide) {
+            return add(
+                    type,
+                    (input, recorded) ->
+                            recorded.stream().startsWith(keyAfter)
+                                    ? recorded.stream().substring(keyAfter.length())
+                                    : null,
+                    decide);
         }
 
         /// Takes the events of the instance's own timers as inputs. One is ignored if a decision
@@ -190,9 +220,7 @@ public final class ProcessDefinition<S extends ProcessState<S, E>, E> {
         }
 
         private <I> Builder<S, E> add(
-                Class<I> type,
-                @Nullable BiFunction<Object, RecordedEvent, @Nullable String> keyOf,
-                BiFunction<S, I, Changes<E>> decide) {
+                Class<I> type, @Nullable KeyFunction keyOf, BiFunction<S, I, Changes<E>> decide) {
             if (!EventTypes.hasFamily(type)) {
                 throw new IllegalArgumentException(
                         "process %s takes %s, expected a sealed interface or a record of one"

@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -21,13 +20,11 @@ import java.util.concurrent.CompletionException;
 /// replaced goes on for a while.
 final class Router {
     private final RidgelineClient client;
-    private final ProcessDefinition<?, ?> process;
     private final ProcessStreams streams;
     private final InputTypes inputs;
 
     Router(RidgelineClient client, ProcessDefinition<?, ?> process, InputTypes inputs) {
         this.client = client;
-        this.process = process;
         this.streams = new ProcessStreams(process.name());
         this.inputs = inputs;
     }
@@ -60,12 +57,7 @@ final class Router {
         if (event.stream().startsWith(streams.eventsPrefix())) {
             return Instance.timerOf(event).map(timer -> streams.keyOf(event.stream()));
         }
-        return inputs.decode(event)
-                .map(input ->
-                        Objects.requireNonNull(
-                                        process.inputFor(input.getClass()).orElseThrow().keyOf())
-                                .apply(input, event))
-                .map(ProcessStreams::usable);
+        return inputs.keyOf(event).map(ProcessStreams::usable);
     }
 
     private static void await(CompletableFuture<?> sent) {

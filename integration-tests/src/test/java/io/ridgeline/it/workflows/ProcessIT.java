@@ -16,6 +16,7 @@ import io.ridgeline.client.RidgelineException;
 import io.ridgeline.client.Source;
 import io.ridgeline.client.process.ProcessDefinition;
 import io.ridgeline.client.process.ProcessRunner;
+import io.ridgeline.client.typed.Changes;
 import io.ridgeline.client.typed.TypedClient;
 import io.ridgeline.client.typed.TypedEvents;
 import io.ridgeline.it.clients.ClientWarnings;
@@ -213,6 +214,62 @@ class ProcessIT {
         isBroken.set(false);
         client.groups().retry(DECISIONS, ParkedSelection.ALL);
         assertThat(notes("7")).containsExactly("bad", "next");
+    }
+
+    @Test
+    void anUnreadableInputParksOnlyItsInstanceIfItsStreamHasTheKey() {
+        ProcessDefinition<Orders, Event> process =
+                ProcessDefinition.builder("orders", Event.class, new Orders(List.of()))
+                        .onInputByStream(
+                                Told.class, "in-", (_, told) -> Changes.of(new Noted(told.text())))
+                        .build();
+        ProcessRunner<Orders, Event> runner =
+                start(ProcessRunner.builder(client, process).attempts(1));
+        client.append("elsewhere").event("Told", "[]").send();
+        client.append("in-7").event("Told", "[]").send();
+        inputs.append("in-7", List.of(new Told("", "next"))).send();
+        inputs.append("in-8", List.of(new Told("", "fine"))).send();
+
+        assertThat(awaitParked(DECISIONS).stream()).isEqualTo("orders/inbox/7");
+        await().atMost(PATIENCE).until(() -> runner.load("8").notes().equals(List.of("fine")));
+        assertThat(runner.load("7").notes()).isEmpty();
+        client.operations().skip(read("in-7", "").getFirst(), "it is unreadable");
+        client.groups().retry(DECISIONS, ParkedSelection.ALL);
+        assertThat(notes("7")).containsExactly("next");
+    }
+
+    @Test
+    void anUnreadableInputStopsTheRouterIfItsContentHasTheKey() {
+        start(builder(_ -> {}).attempts(1));
+        client.append("in-bad").event("Told", "[]").send();
+        tell("7", "one", "two");
+
+        assertThat(awaitParked(ROUTER).stream()).isEqualTo("in-bad");
+        assertThat(read("orders/inbox/7", "orders/events/7")).isEmpty();
+        client.operations().skip(read("in-bad", "").getFirst(), "it is unreadable");
+        client.groups().retry(ROUTER, ParkedSelection.ALL);
+        assertThat(notes("7")).containsExactly("one", "two");
+    }
+
+    /// An erasure of the input reaches only the errors of the input's own stream.
+    @Test
+    void theErrorOfAParkedInstanceHasNoContent() {
+        start(
+                builder(
+                                text -> {
+                                    throw new IllegalArgumentException("cannot write to " + text);
+                                })
+                        .attempts(1));
+        inputs.append("in-7", List.of(new Told("7", "ann@example.org"))).send();
+        awaitParked(DECISIONS);
+
+        client.erasures().erase(Erase.stream("in-7"));
+
+        assertThat(awaitParked(DECISIONS).error())
+                .doesNotContain("ann@example.org")
+                .contains("IllegalArgumentException", "version 0 of stream in-7");
+        client.groups().retry(DECISIONS, ParkedSelection.ALL);
+        assertThat(notes("7")).isEmpty();
     }
 
     @Test

@@ -20,6 +20,7 @@ public @interface OnInput {
     String key() default "";
 
     /// {@return the prefix that precedes the key in the name of the input's stream} With `order-`,
-    /// the stream `order-7` has the key `7`. Inputs of other streams are passed over.
+    /// the stream `order-7` has the key `7`. Inputs of other streams are passed over. An input that
+    /// cannot be read then parks only its own instance, while with [#key] it stops them all.
     String keyAfter() default "";
 }
