@@ -19,4 +19,14 @@
       <version>0.4.0</version>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <!-- The default version in Maven 3.8 ignores maven.compiler.release. -->
+      <plugin>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <version>3.16.0</version>
+      </plugin>
+    </plugins>
+  </build>
 </project>
