@@ -8,7 +8,10 @@ import io.ridgeline.it.modelbased.check.TimerChecks;
 import io.ridgeline.it.modelbased.cluster.Deployment;
 import io.ridgeline.it.modelbased.cluster.Shape;
 import io.ridgeline.it.modelbased.expected.Events;
+import io.ridgeline.it.modelbased.expected.Limits;
 import io.ridgeline.it.modelbased.expected.Model;
+import io.ridgeline.it.modelbased.expected.Rule;
+import io.ridgeline.it.modelbased.expected.StreamId;
 import io.ridgeline.it.process.Outcome;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -58,6 +61,11 @@ final class RestoreSteps {
     static void restoreToTime(Run run) {
         BackupFolder folder = run.backups();
         if (folder.moments().isEmpty()) {
+            List<StreamId> open = Draft.openStreams(run);
+            if (open.stream().allMatch(run.retention()::hasLimits)) {
+                RetentionSteps.set(
+                        run, new Rule(run.choices().of(open).name(), true, Limits.NONE, false));
+            }
             BackupSteps.markTime(run);
             DeletionSteps.trim(run);
             RetentionSteps.settle(run);

@@ -1,6 +1,7 @@
 package io.ridgeline.runtime.append.message;
 
 import static io.ridgeline.runtime.access.TestConfig.config;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -40,8 +41,12 @@ class TimerParserTest {
         return AppendRequestParser.parseRequest(request.toByteArray(), LIMITS, ARRIVAL);
     }
 
+    private static String refusalOf(AppendRequest request) {
+        return requireNonNull(parse(request).refusal()).message();
+    }
+
     private static Events lastEvent(AppendRequest request) {
-        Events event = parse(request).transaction().events();
+        Events event = requireNonNull(parse(request).transaction()).events();
         while (event.place() + 1 < request.getEventsCount() + request.getTimersCount()) {
             event.next();
         }
@@ -131,12 +136,12 @@ class TimerParserTest {
         AppendRequest request =
                 request(SUPPORTED + fields.replace("TIMER", TIMER).replace("EVENT", EVENT));
 
-        assertThat(parse(request).refusal().message()).contains(cause);
+        assertThat(refusalOf(request)).contains(cause);
     }
 
     @Test
     void timersNeedTheConditionThatOlderNodesRefuse() throws Exception {
-        assertThat(parse(request("timers { " + TIMER + "cancel {} }")).refusal().message())
+        assertThat(refusalOf(request("timers { " + TIMER + "cancel {} }")))
                 .contains("timers_supported");
     }
 
