@@ -207,7 +207,9 @@ final class RidgelineCluster implements RatedContender {
     /// @param metric the beginning of its lines
     double counter(String metric) throws IOException {
         double sum = 0;
-        try (HttpClient http = HttpClient.newHttpClient()) {
+        // The upgrade to HTTP/2 sometimes fails on a busy machine.
+        try (HttpClient http =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
             for (ReadyNode node : nodes) {
                 URI metrics =
                         URI.create(
