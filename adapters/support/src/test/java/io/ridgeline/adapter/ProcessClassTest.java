@@ -6,7 +6,7 @@ import io.ridgeline.adapter.process.OnEvent;
 import io.ridgeline.adapter.process.OnInput;
 import io.ridgeline.adapter.process.OnTimer;
 import io.ridgeline.adapter.process.ProcessManager;
-import io.ridgeline.adapter.process.Processes;
+import io.ridgeline.adapter.process.testing.ProcessManagers;
 import io.ridgeline.client.process.ProcessState;
 import io.ridgeline.client.testing.ProcessFixture;
 import io.ridgeline.client.typed.Changes;
@@ -108,7 +108,7 @@ class ProcessClassTest {
 
     @Test
     void aFixtureTestsAnAnnotatedClassWithoutAnApplication() {
-        ProcessFixture.of(Processes.definitionOf(new Valid(), State.class))
+        ProcessFixture.of(ProcessManagers.definitionOf(new Valid(), State.class))
                 .given(new Placed("7", 1))
                 .whenTimePasses(Duration.ofDays(30))
                 .then(new Expired());

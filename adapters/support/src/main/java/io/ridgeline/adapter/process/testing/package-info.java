@@ -1,0 +1,5 @@
+/// Lets tests run the classes of process managers without an application.
+@NullMarked
+package io.ridgeline.adapter.process.testing;
+
+import org.jspecify.annotations.NullMarked;
