@@ -158,7 +158,7 @@ public final class GroupMethod {
 
     /// {@return the result of a method}
     ///
-    /// @throws Exception whatever the method throws
+    /// @throws Exception the exception that the method throws
     public static @Nullable Object call(Object bean, Method method, Object[] arguments)
             throws Exception {
         method.setAccessible(true);

@@ -14,7 +14,6 @@ import io.ridgeline.client.typed.EventTypes;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
-import java.lang.reflect.Modifier;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -35,7 +34,7 @@ public final class ProcessClass {
     public interface Calls {
         /// {@return the result of the method}
         ///
-        /// @throws Exception whatever the method throws
+        /// @throws Exception the exception that the method throws
         @Nullable Object call(Method method, Object[] arguments) throws Exception;
     }
 
@@ -62,11 +61,7 @@ public final class ProcessClass {
                 method,
                 ANNOTATIONS.stream().filter(method::isAnnotationPresent).count() == 1,
                 "has more than one of @OnInput, @OnTimer and @OnEvent");
-        require(
-                method,
-                !Modifier.isPrivate(method.getModifiers())
-                        && !Modifier.isStatic(method.getModifiers()),
-                "must be neither private nor static");
+        ProjectionClass.requireInstanceMethod(method);
         require(
                 method,
                 Stream.of(method.getAnnotations(), type.getAnnotations())

@@ -82,11 +82,7 @@ public final class ProjectionClass {
                 method,
                 method.getReturnType() == void.class,
                 "must return void, since its transaction commits when it returns");
-        require(
-                method,
-                !Modifier.isPrivate(method.getModifiers())
-                        && !Modifier.isStatic(method.getModifiers()),
-                "must be neither private nor static");
+        requireInstanceMethod(method);
         require(
                 method,
                 Stream.of(method.getAnnotations(), type.getAnnotations())
@@ -179,5 +175,14 @@ public final class ProjectionClass {
             arguments[i] = parameters[i] == Tables.class ? sql : recorded;
         }
         return arguments;
+    }
+
+    /// Checks that a method can be called on a bean, and through its proxy.
+    static void requireInstanceMethod(Method method) {
+        require(
+                method,
+                !Modifier.isPrivate(method.getModifiers())
+                        && !Modifier.isStatic(method.getModifiers()),
+                "must be neither private nor static");
     }
 }

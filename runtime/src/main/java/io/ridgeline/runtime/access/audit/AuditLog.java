@@ -97,7 +97,7 @@ public final class AuditLog {
             return operation.get();
         }
         UUID id = UUID.randomUUID();
-        AuditRecord started = describe(request, caller).toBuilder().setOperation(name).build();
+        AuditRecord started = describe(name, request, caller);
         CompletableFuture<?> _ = append(id, started, "UNKNOWN", "");
         return CompletableFuture.completedFuture(true)
                 .thenCompose(_ -> operation.get())
@@ -115,7 +115,7 @@ public final class AuditLog {
     public <Q extends Message, R> Command<Q, R> auditedIf(
             Predicate<R> showsChange, Command<Q, R> command) {
         return (request, caller) -> {
-            AuditRecord started = describe(request, caller);
+            AuditRecord started = describe(operationOf(request), request, caller);
             return command.run(request, caller)
                     .thenCompose(response ->
                             showsChange.test(response)
@@ -127,7 +127,12 @@ public final class AuditLog {
 
     /// Records an operation that has succeeded within a longer call.
     public void record(Message request, CallAccess caller) {
-        CompletableFuture<?> _ = append(UUID.randomUUID(), describe(request, caller), "OK", "");
+        CompletableFuture<?> _ =
+                append(
+                        UUID.randomUUID(),
+                        describe(operationOf(request), request, caller),
+                        "OK",
+                        "");
     }
 
     /// {@return a future that never fails}
@@ -149,13 +154,13 @@ public final class AuditLog {
                 });
     }
 
-    private AuditRecord describe(Message request, CallAccess caller) {
+    private AuditRecord describe(String operation, Message request, CallAccess caller) {
         return AuditRecord.newBuilder()
                 .setTimeMillis(clock.millis())
                 .setNode(node.name())
                 .setUser(caller.userName())
                 .setClientAddress(caller.address())
-                .setOperation(operationOf(request))
+                .setOperation(operation)
                 .setRequest(shortened(fields(request)))
                 .build();
     }
