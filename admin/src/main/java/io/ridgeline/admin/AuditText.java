@@ -2,7 +2,7 @@ package io.ridgeline.admin;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.TextFormat;
-import io.ridgeline.admin.json.JsonText;
+import io.ridgeline.api.forms.JsonText;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

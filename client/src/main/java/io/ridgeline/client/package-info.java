@@ -32,6 +32,7 @@
 /// | read and list streams | [Read] | [EventIterator], [StreamHistory], [StreamRange], [StreamPage] |
 /// | keep a read model in another kind of database | [RangeHandler] | [FreshStartListener] |
 /// | query one partition key | [PartitionKey] | [QueryResult], [KeyOffsets] |
+/// | pass events on to other systems | [CloudEvents] |  |
 ///
 /// ## For operators
 ///

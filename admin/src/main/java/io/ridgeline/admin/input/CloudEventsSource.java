@@ -2,7 +2,7 @@ package io.ridgeline.admin.input;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonToken;
-import io.ridgeline.admin.json.JsonText;
+import io.ridgeline.api.forms.JsonText;
 import io.ridgeline.client.EventData;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,8 +1,8 @@
 package io.ridgeline.admin.input;
 
 import com.fasterxml.jackson.core.JsonToken;
-import io.ridgeline.admin.json.JsonText;
 import io.ridgeline.api.forms.Ids;
+import io.ridgeline.api.forms.JsonText;
 import io.ridgeline.client.EventData;
 import io.ridgeline.client.Tag;
 import io.ridgeline.client.TransactionTag;

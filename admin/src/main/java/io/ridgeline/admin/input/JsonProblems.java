@@ -2,7 +2,7 @@ package io.ridgeline.admin.input;
 
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
-import io.ridgeline.admin.json.JsonText;
+import io.ridgeline.api.forms.JsonText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;

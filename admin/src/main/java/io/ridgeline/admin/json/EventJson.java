@@ -1,7 +1,9 @@
 package io.ridgeline.admin.json;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.ridgeline.api.forms.CloudEventJson;
 import io.ridgeline.api.forms.Ids;
+import io.ridgeline.api.forms.JsonText;
 import io.ridgeline.api.forms.Micros;
 import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.Tag;
@@ -71,6 +73,12 @@ public record EventJson(
                         .toList(),
                 Micros.toInstant(event.getCreatedMicros()),
                 event.getSchemaId());
+    }
+
+    /// {@return the same event in the format of CloudEvents}
+    public CloudEventJson asCloudEvent() {
+        return new CloudEventJson(
+                id, stream, version, ordinal, type, contentType, data, metadata, created);
     }
 
     /// Writes the event as an object without line breaks.

@@ -2,6 +2,7 @@ package io.ridgeline.admin.json;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.util.MinimalPrettyPrinter;
+import io.ridgeline.api.forms.JsonText;
 import io.ridgeline.client.RecordedEvent;
 import java.io.IOException;
 import java.io.OutputStream;

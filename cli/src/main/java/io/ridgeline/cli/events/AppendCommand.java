@@ -2,7 +2,7 @@ package io.ridgeline.cli.events;
 
 import io.ridgeline.admin.input.JsonProblems;
 import io.ridgeline.admin.json.ClientJson;
-import io.ridgeline.admin.json.JsonText;
+import io.ridgeline.api.forms.JsonText;
 import io.ridgeline.cli.command.ClientCommand;
 import io.ridgeline.cli.command.Converters;
 import io.ridgeline.cli.command.InputFiles;

@@ -1,6 +1,6 @@
 package io.ridgeline.cli.events;
 
-import io.ridgeline.admin.json.JsonText;
+import io.ridgeline.api.forms.JsonText;
 import io.ridgeline.cli.output.Style;
 import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.Tag;

@@ -2,7 +2,7 @@ package io.ridgeline.console;
 
 import io.ridgeline.admin.input.JsonProblems;
 import io.ridgeline.admin.json.JsonFields;
-import io.ridgeline.admin.json.JsonText;
+import io.ridgeline.api.forms.JsonText;
 import io.ridgeline.client.Append;
 import io.ridgeline.client.AppendResult;
 import io.ridgeline.client.EventData;

@@ -2,8 +2,8 @@ package io.ridgeline.console;
 
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
-import io.ridgeline.admin.json.JsonText;
 import io.ridgeline.api.forms.Ids;
+import io.ridgeline.api.forms.JsonText;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.UUID;

@@ -1,6 +1,6 @@
 package io.ridgeline.console;
 
-import io.ridgeline.admin.json.JsonText;
+import io.ridgeline.api.forms.JsonText;
 import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.RidgelineException;

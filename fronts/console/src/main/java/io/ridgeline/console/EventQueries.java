@@ -3,7 +3,7 @@ package io.ridgeline.console;
 import io.ridgeline.admin.Plurals;
 import io.ridgeline.admin.json.ClientJson;
 import io.ridgeline.admin.json.JsonFields;
-import io.ridgeline.admin.json.JsonText;
+import io.ridgeline.api.forms.JsonText;
 import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.EventIterator;
 import io.ridgeline.client.Read;

@@ -1,5 +1,6 @@
 package io.ridgeline.http.exchange;
 
+import io.ridgeline.api.forms.CloudEventJson;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
@@ -26,10 +27,10 @@ public final class MediaTypes {
     public static final String EVENT_STREAM = "text/event-stream";
 
     /// A CloudEvent in its structured mode.
-    public static final String CLOUD_EVENT = "application/cloudevents+json";
+    public static final String CLOUD_EVENT = CloudEventJson.MEDIA_TYPE;
 
     /// An array of CloudEvents.
-    public static final String CLOUD_EVENTS = "application/cloudevents-batch+json";
+    public static final String CLOUD_EVENTS = CloudEventJson.BATCH_MEDIA_TYPE;
 
     private static final Pattern WEIGHT = Pattern.compile("(?i);\\s*q=([01](?:\\.[0-9]*)?)");
 

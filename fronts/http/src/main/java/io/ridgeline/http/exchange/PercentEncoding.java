@@ -1,12 +1,10 @@
 package io.ridgeline.http.exchange;
 
-import io.ridgeline.admin.json.JsonText;
-import java.net.URLEncoder;
+import io.ridgeline.api.forms.JsonText;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 
-/// Converts UTF-8 from and to the percent-encoding of RFC 3986.
+/// Converts UTF-8 from the percent-encoding of RFC 3986.
 public final class PercentEncoding {
     private PercentEncoding() {}
 
@@ -51,10 +49,5 @@ public final class PercentEncoding {
         return at + 2 <= raw.length()
                 && HexFormat.isHexDigit(raw.charAt(at))
                 && HexFormat.isHexDigit(raw.charAt(at + 1));
-    }
-
-    /// {@return a text as one segment of a path}
-    public static String encode(String text) {
-        return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
     }
 }

@@ -1,7 +1,7 @@
 package io.ridgeline.http.exchange;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.ridgeline.admin.json.JsonText;
+import io.ridgeline.api.forms.JsonText;
 import io.ridgeline.runtime.read.EventReceiver;
 import io.ridgeline.runtime.read.ReadTask;
 import io.ridgeline.runtime.refusal.Refusal;

@@ -41,7 +41,7 @@ final class EventList implements StreamedResponse.Format<ReadResponse> {
         }
         hasEvents = true;
         if (mediaType.equals(MediaTypes.CLOUD_EVENTS)) {
-            CloudEventJson.write(StoredEventJson.of(event), out);
+            StoredEventJson.of(event).asCloudEvent().write(out);
         } else {
             StoredEventJson.of(event).write(out);
         }

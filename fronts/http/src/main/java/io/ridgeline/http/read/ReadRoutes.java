@@ -161,7 +161,7 @@ public final class ReadRoutes {
                                             if (mediaType.equals(MediaTypes.JSON)) {
                                                 event.write(out);
                                             } else {
-                                                CloudEventJson.write(event, out);
+                                                event.asCloudEvent().write(out);
                                             }
                                             out.writeRaw('\n');
                                         })))

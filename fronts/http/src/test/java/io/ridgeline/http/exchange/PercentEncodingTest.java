@@ -3,6 +3,7 @@ package io.ridgeline.http.exchange;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ridgeline.api.forms.CloudEventJson;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -11,7 +12,8 @@ class PercentEncodingTest {
     @ParameterizedTest
     @ValueSource(strings = {"a/b", "50% off", "a+b c", "Zürich", "😀", "%2F"})
     void decodingUndoesEncoding(String text) {
-        assertThat(PercentEncoding.decode(PercentEncoding.encode(text), "name")).isEqualTo(text);
+        assertThat(PercentEncoding.decode(CloudEventJson.pathSegment(text), "name"))
+                .isEqualTo(text);
     }
 
     @ParameterizedTest

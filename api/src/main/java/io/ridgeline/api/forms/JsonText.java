@@ -1,4 +1,4 @@
-package io.ridgeline.admin.json;
+package io.ridgeline.api.forms;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonFactoryBuilder;
@@ -18,7 +18,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// Functions for bytes that may be JSON.
+/// Functions for bytes that may be JSON. Needs `jackson-core`.
 public final class JsonText {
     /// Creates parsers and generators.
     public static final JsonFactory FACTORY = factory(0);
@@ -69,7 +69,7 @@ public final class JsonText {
     }
 
     /// {@return valid JSON on one line, without surrounding whitespace}
-    static String oneLine(String json) {
+    public static String oneLine(String json) {
         // In valid JSON, line breaks occur only between tokens, never in a string.
         return json.replace('\n', ' ').replace('\r', ' ').strip();
     }

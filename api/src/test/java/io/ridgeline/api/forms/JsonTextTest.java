@@ -1,4 +1,4 @@
-package io.ridgeline.admin.json;
+package io.ridgeline.api.forms;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
