@@ -1,6 +1,7 @@
 package io.ridgeline.client;
 
 import io.grpc.MethodDescriptor;
+import io.ridgeline.api.v1.AdvanceGroupRequest;
 import io.ridgeline.api.v1.ConsumerGroupsGrpc;
 import io.ridgeline.api.v1.CreateGroupRequest;
 import io.ridgeline.api.v1.DeleteGroupRequest;
@@ -17,6 +18,7 @@ import io.ridgeline.api.v1.RetryParkedStreamsRequest;
 import io.ridgeline.api.v1.SkipParkedEventsRequest;
 import io.ridgeline.client.internal.NodeSelector;
 import io.ridgeline.client.internal.Nodes;
+import io.ridgeline.client.internal.OrderedPlace;
 import io.ridgeline.client.internal.UnaryCalls;
 import io.ridgeline.client.internal.Utf8;
 import java.util.ArrayList;
@@ -89,6 +91,24 @@ public final class Groups {
                                                 .clearLabels()
                                                 .putAllLabels(labels))
                                 .setExpectExisting(true)
+                                .build()));
+    }
+
+    /// Moves the checkpoint of a group without members forward. A subscriber that stores its own
+    /// checkpoint thereby holds back retention, and shows its lag. Needs only the role `reader`,
+    /// and is not audited.
+    ///
+    /// @param checkpoint from [EventHandler#onOpaqueCheckpoint], once it is stored for good. One at
+    ///   or before the group's checkpoint changes nothing
+    /// @throws RidgelineException with [ErrorCode#GROUP_BLOCKED] if the group is paused, or has
+    ///   members or parked streams
+    public GroupChange advance(String group, String checkpoint) {
+        return new GroupChange(
+                change(
+                        ConsumerGroupsGrpc.getAdvanceGroupMethod(),
+                        AdvanceGroupRequest.newBuilder()
+                                .setGroup(Utf8.checked(group))
+                                .setTo(OrderedPlace.atCheckpoint(checkpoint, false))
                                 .build()));
     }
 

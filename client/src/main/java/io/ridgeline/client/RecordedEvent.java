@@ -235,8 +235,9 @@ public final class RecordedEvent {
         return isSkipped() && metadata().hasRemaining();
     }
 
-    /// {@return whether this stands for a trimmed event, at a member that has [asked for
-    /// that][Group#reportTrimmed]} It has only the stream, key, version and ordinal of that event.
+    /// {@return whether this stands for a trimmed event} Only a [member][Group#reportTrimmed] or a
+    /// [subscription][SubscriptionBuilder#reportTrimmed] that asks for them gets such placeholders.
+    /// Rely only on their stream, key, version and ordinal.
     public boolean isTrimmed() {
         return (int) index().type == ReservedNames.TRIMMED_TYPE.length()
                 && type().equals(ReservedNames.TRIMMED_TYPE);

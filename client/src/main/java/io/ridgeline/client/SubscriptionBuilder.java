@@ -37,6 +37,7 @@ public final class SubscriptionBuilder {
     private @Nullable Position after;
     private boolean atEnd;
     private boolean ordered;
+    private boolean reportsTrimmed;
     private OrderStart orderStart = OrderStart.getDefaultInstance();
     private int checkpointEvents;
     private long limit = Long.MAX_VALUE;
@@ -185,6 +186,23 @@ public final class SubscriptionBuilder {
         return this;
     }
 
+    /// Delivers a [placeholder][RecordedEvent#isTrimmed] for each selected event that was trimmed
+    /// before the subscription reached it. Implies [#ordered].
+    ///
+    /// Trimmed events lose their tags, so the subscription ends with [ErrorCode#INVALID_REQUEST] if
+    /// it selects by tags or a query. At a node of release 0.4, it ends with
+    /// [ErrorCode#UPGRADE_REQUIRED].
+    ///
+    /// @throws IllegalStateException unless the source is [Source#all]
+    public SubscriptionBuilder reportTrimmed() {
+        if (!(source instanceof Source.Everything)) {
+            throw new IllegalStateException(
+                    "only a subscription to Source.all() reports trimmed events");
+        }
+        reportsTrimmed = true;
+        return ordered();
+    }
+
     /// Delivers only events that match a query. Except in a single stream, the server uses an index
     /// for it.
     public SubscriptionBuilder matching(Query query) {
@@ -239,6 +257,7 @@ public final class SubscriptionBuilder {
         copy.filter.mergeFrom(filter.build());
         copy.name = name;
         copy.ordered = ordered;
+        copy.reportsTrimmed = reportsTrimmed;
         copy.checkpointEvents = checkpointEvents;
         copy.limit = limit;
         copy.executor = executor;
@@ -282,6 +301,7 @@ public final class SubscriptionBuilder {
                         feed,
                         cursor,
                         kindOfStart(next),
+                        reportsTrimmed,
                         limit,
                         feeds.options().timeout(),
                         handler,
@@ -389,7 +409,10 @@ public final class SubscriptionBuilder {
             request.setPartition(partition);
         } else if (order != null) {
             AllSource.Builder all =
-                    request.getAllBuilder().setOrdered(true).setStart(order.start());
+                    request.getAllBuilder()
+                            .setOrdered(true)
+                            .setStart(order.start())
+                            .setReportsTrimmed(reportsTrimmed);
             if (!order.hasCheckpoint() && cursor.isAnchored()) {
                 all.setAfter(PositionCodec.encode(seen));
             } else if (!order.hasCheckpoint() && atEnd) {

@@ -6,6 +6,7 @@ import io.ridgeline.api.v1.SubscribeFrame;
 import io.ridgeline.api.wire.MalformedProtoException;
 import io.ridgeline.api.wire.ProtoReader;
 import io.ridgeline.client.internal.Cursor;
+import io.ridgeline.client.internal.Failure;
 import io.ridgeline.client.internal.FailureException;
 import io.ridgeline.client.internal.Feed;
 import io.ridgeline.client.internal.OrderedFeed;
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class SubscriptionRun {
     private final Feed feed;
     private final Cursor cursor;
+    private final boolean reportsTrimmed;
     private final EventHandler handler;
 
     /// Passes events to the handler.
@@ -72,12 +74,14 @@ final class SubscriptionRun {
             Feed feed,
             Cursor cursor,
             Start start,
+            boolean reportsTrimmed,
             long limit,
             Duration timeout,
             EventHandler handler,
             Consumer<List<RecordedEvent>> onBatch,
             Consumer<Position> onHandled,
             IntConsumer onChild) {
+        this.reportsTrimmed = reportsTrimmed;
         this.onChild = onChild;
         this.onHandled = onHandled;
         this.feed = feed;
@@ -146,6 +150,14 @@ final class SubscriptionRun {
             return remaining > 0;
         }
         SubscribeFrame frame = SubscribeFrame.parseFrom(ByteString.copyFrom(bytes));
+        if (reportsTrimmed && !frame.getReportsTrimmed()) {
+            // Each call begins with such a frame, so no event has passed unchecked.
+            throw Failure.of(
+                            ErrorCode.UPGRADE_REQUIRED,
+                            Outcome.NOTHING_HAPPENED,
+                            "the node runs a release that does not report trimmed events to subscriptions; upgrade all nodes")
+                    .toException();
+        }
         moveCheckpoint(frame.getOpaqueCheckpoint());
         if (frame.getCheckpoint().getAfterGap() || frame.getCaughtUp().getAfterGap()) {
             cursor.expectGap();

@@ -298,7 +298,7 @@ class AccessMatrixIT {
                 Audience.UNLIMITED_OPERATORS,
                 "SchemaRegistry",
                 "RegisterSchema SetCompatibility ResumeSchemas");
-        put(rows, Audience.READERS_OF_THE_STREAM, "ConsumerGroups", "Consume");
+        put(rows, Audience.READERS_OF_THE_STREAM, "ConsumerGroups", "Consume AdvanceGroup");
         put(rows, Audience.ANY_ROLE, "ConsumerGroups", "ListGroups");
         put(
                 rows,
@@ -387,6 +387,7 @@ class AccessMatrixIT {
                                     .build();
                     // The name is the first field of all these requests.
                     case "ConsumerGroups/CreateGroup",
+                            "ConsumerGroups/AdvanceGroup",
                             "ConsumerGroups/GetGroup",
                             "ConsumerGroups/ListParkedStreams",
                             "ConsumerGroups/PauseGroup",

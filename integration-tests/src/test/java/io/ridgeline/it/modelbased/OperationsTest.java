@@ -50,6 +50,8 @@ class OperationsTest {
                             "EventStore/ReportProgress",
                     "it changes neither the selection nor the progress of a group",
                             "PersistentSubscriptions/Update",
+                    "the groups of the model have members, so nodes refuse it; see AdvanceGroupIT",
+                            "ConsumerGroups/AdvanceGroup",
                     "nodes refuse it", "PersistentSubscriptions/RestartSubsystem");
 
     @Test

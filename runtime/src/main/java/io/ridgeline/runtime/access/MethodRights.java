@@ -24,6 +24,11 @@ final class MethodRights {
                     EventStoreGrpc.getAppendInOrderMethod(),
                     RetentionGrpc.getSetStreamMetadataMethod());
 
+    private static final Set<String> GROUP_READS =
+            names(
+                    ConsumerGroupsGrpc.getConsumeMethod(),
+                    ConsumerGroupsGrpc.getAdvanceGroupMethod());
+
     /// Clients need the first two to find the nodes. The others check themselves that their user
     /// has a role.
     private static final Set<String> OPEN_TO_ALL_USERS =
@@ -58,9 +63,7 @@ final class MethodRights {
                             TimersGrpc.SERVICE_NAME ->
                             Permission.OPERATE;
                     case ConsumerGroupsGrpc.SERVICE_NAME ->
-                            name.equals(ConsumerGroupsGrpc.getConsumeMethod().getFullMethodName())
-                                    ? Permission.READ
-                                    : Permission.OPERATE;
+                            GROUP_READS.contains(name) ? Permission.READ : Permission.OPERATE;
                     case RetentionGrpc.SERVICE_NAME ->
                             WRITES.contains(name) ? Permission.WRITE : Permission.TRIM;
                     case ErasureGrpc.SERVICE_NAME -> Permission.ERASE;

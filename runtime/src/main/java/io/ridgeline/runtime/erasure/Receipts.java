@@ -51,6 +51,7 @@ final class Receipts {
                     "the data folders of nodes that were removed while they were down",
                     "earlier backups, until 'ridgeline backup scrub', and all exports",
                     "other clusters that were restored from a backup, such as for a drill",
+                    "topics of Kafka and receivers of webhooks",
                     "the copies and logs of applications");
 
     private record LastErasure(PartitionId partition, int history, long index) {}

@@ -5,6 +5,7 @@ import static io.ridgeline.runtime.group.leader.GroupRefusals.requireAtMost;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import io.grpc.Context;
+import io.ridgeline.api.v1.AdvanceGroupRequest;
 import io.ridgeline.api.v1.AwaitGroupRequest;
 import io.ridgeline.api.v1.AwaitGroupResponse;
 import io.ridgeline.api.v1.ConsumeRequest;
@@ -38,6 +39,7 @@ import io.ridgeline.runtime.group.feed.GroupPlaces;
 import io.ridgeline.runtime.group.feed.GroupSelection;
 import io.ridgeline.runtime.group.feed.LagSearch;
 import io.ridgeline.runtime.group.feed.NewEventWatcher;
+import io.ridgeline.runtime.group.leader.GroupRefusals;
 import io.ridgeline.runtime.group.leader.LeaderLink;
 import io.ridgeline.runtime.group.leader.LeaderRequest;
 import io.ridgeline.runtime.group.leader.LeaderRequest.Kind;
@@ -305,6 +307,25 @@ public final class GroupService {
                     }
                     return AwaitGroupResponse.getDefaultInstance();
                 });
+    }
+
+    public CompletableFuture<GroupChange> advance(AdvanceGroupRequest request, CallAccess caller) {
+        if (!leader.canAdvance()) {
+            throw GroupRefusals.advanceBeforeUpgrade(request.getGroup());
+        }
+        LeaderRequest advance =
+                LeaderRequest.of(
+                        Kind.ADVANCE,
+                        request.toBuilder().clearTo().build(),
+                        caller.streamPrefixes());
+        return lookUpAndAsk(
+                        request.getGroup(),
+                        caller,
+                        () ->
+                                advance.with(
+                                        GroupOrigin.after(places.ordinal("to", request.getTo()))),
+                        LEADER_TIMEOUT)
+                .thenApply(answer -> answer.as(GroupChange.parser()));
     }
 
     public CompletableFuture<GroupChange> pause(PauseGroupRequest request, CallAccess caller) {

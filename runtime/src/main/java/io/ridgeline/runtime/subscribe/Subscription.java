@@ -8,6 +8,7 @@ import io.ridgeline.engine.order.LogMerge;
 import io.ridgeline.runtime.read.ReadOutput;
 import io.ridgeline.runtime.read.ReadTask;
 import io.ridgeline.runtime.read.Reading;
+import io.ridgeline.runtime.read.cursor.EventFilter;
 import io.ridgeline.runtime.read.merge.PartitionMerge;
 import io.ridgeline.runtime.read.position.PartitionEnds;
 import io.ridgeline.runtime.read.scan.EventScan;
@@ -16,6 +17,7 @@ import io.ridgeline.runtime.read.scan.ScanContext;
 import io.ridgeline.runtime.read.scan.ScanLane;
 import io.ridgeline.runtime.read.scan.ScanRequest;
 import io.ridgeline.runtime.read.scan.ScanSink;
+import io.ridgeline.runtime.read.scan.TrimmedEvents;
 import io.ridgeline.runtime.wire.StoredEvent;
 import io.ridgeline.spi.PartitionId;
 import java.util.List;
@@ -38,6 +40,10 @@ final class Subscription implements Reading<SubscribeFrame>, ScanSink {
     private final BooleanSupplier isBlocked;
     private final PendingScan pending;
     private final long checkpointEvents;
+
+    /// Null unless the subscriber has asked for placeholders of trimmed events.
+    private final @Nullable TrimmedEvents trimmed;
+
     private volatile boolean isCheckpointDue;
 
     // Used by one thread at a time, the one that runs a step.
@@ -66,6 +72,10 @@ final class Subscription implements Reading<SubscribeFrame>, ScanSink {
         this.task = task;
         this.isBlocked = isBlocked;
         pending = new PendingScan(events, context);
+        trimmed =
+                request.getAll().getReportsTrimmed()
+                        ? new TrimmedEvents(EventFilter.of(request.getFilter()))
+                        : null;
         checkpointEvents =
                 request.getCheckpointEvents() == 0
                         ? DEFAULT_CHECKPOINT_EVENTS
@@ -134,8 +144,12 @@ final class Subscription implements Reading<SubscribeFrame>, ScanSink {
 
     @Override
     public boolean accept(StoredEvent event) {
+        StoredEvent shown = trimmed == null ? event : trimmed.forSubscriber(event, scan().lanes());
+        if (shown == null) {
+            return true;
+        }
         hasSent = true;
-        return Objects.requireNonNull(output).accept(event);
+        return Objects.requireNonNull(output).accept(shown);
     }
 
     @Override
@@ -209,6 +223,7 @@ final class Subscription implements Reading<SubscribeFrame>, ScanSink {
         hasSent = true;
         if (isOrdered) {
             frame.setOpaqueCheckpoint(checkpoint())
+                    .setReportsTrimmed(trimmed != null)
                     .setCheckpointOrdinal(
                             Objects.requireNonNull(scan().merge()).checkpointOrdinal());
         }

@@ -74,6 +74,26 @@ public final class RangeScripts extends ScriptedGroup {
         awaitEverything();
     }
 
+    /// A reader advances the group while a member has events to handle, and while a stream is
+    /// parked. Both calls must leave those events to the members.
+    public void advanceBesideMembers() {
+        SimMember member = start();
+        application.fails = event -> event.stream().equals(first);
+        cluster.produce(first);
+        requireRefusedAdvance("a group with members is not advanced");
+        awaitParked();
+        member.kill(true);
+        await("a dead member is removed", 20, () -> stored().members().isEmpty());
+        requireRefusedAdvance("a group with parked streams is not advanced");
+    }
+
+    private void requireRefusedAdvance(String promise) {
+        List<Boolean> results = new ArrayList<>();
+        groups.command(application, group -> results.add(group.advance(group.checkpoint() + 1)));
+        run(0.05);
+        require(results.equals(List.of(false)), promise, results);
+    }
+
     /// The database is emptied while a stream is parked at its second event, and while events above
     /// the checkpoint are handled.
     public void emptyDatabase() {

@@ -187,7 +187,12 @@ final class GroupScenarios {
                 ranges(
                         "G19: an event is trimmed in the queue",
                         RangeScripts::trimQueuedEvent,
-                        "GROUP_REPORTS_TRIMMED"));
+                        "GROUP_REPORTS_TRIMMED"),
+                ranges(
+                        "G20: a reader advances a group that is in use",
+                        RangeScripts::advanceBesideMembers,
+                        "GROUP_ADVANCES_WITHOUT_MEMBERS",
+                        "GROUP_ADVANCES_WITHOUT_PARKED"));
     }
 
     private static Scenario ranges(String name, Consumer<RangeScripts> script, String... rules) {

@@ -309,6 +309,21 @@ public final class Group {
         }
     }
 
+    /// Moves the checkpoints forward for a reader that is not a member (G20).
+    ///
+    /// @param ordinal the reader has handled all events up to this one
+    /// @return false if the group is paused, or has members or parked streams, and so has not moved
+    public boolean advance(long ordinal) {
+        if (!members.isEmpty() || !pauseReason.isEmpty() || parkedCount() + retryingCount() > 0) {
+            return false;
+        }
+        if (ordinal > checkpoint()) {
+            ranges.forEach(range -> range.after = Math.max(range.after, ordinal));
+            onProgress();
+        }
+        return true;
+    }
+
     /// Changes the treatment of failures, or the form of the selection.
     ///
     /// @param changed with the same events, and the same mode unless both are by event

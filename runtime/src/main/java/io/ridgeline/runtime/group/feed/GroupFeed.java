@@ -6,7 +6,6 @@ import io.ridgeline.api.v1.OrderStart;
 import io.ridgeline.api.v1.RecordedEvent;
 import io.ridgeline.engine.group.dispatch.EventFeed;
 import io.ridgeline.engine.order.LogMerge;
-import io.ridgeline.engine.query.HiddenEvents;
 import io.ridgeline.engine.state.PartitionView;
 import io.ridgeline.runtime.access.NoticeStreams;
 import io.ridgeline.runtime.call.ReadFailures;
@@ -20,13 +19,13 @@ import io.ridgeline.runtime.read.scan.PendingScan;
 import io.ridgeline.runtime.read.scan.ScanLane;
 import io.ridgeline.runtime.read.scan.ScanRequest;
 import io.ridgeline.runtime.read.scan.ScanSink;
+import io.ridgeline.runtime.read.scan.TrimmedEvents;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.wire.ProtoOutput;
 import io.ridgeline.runtime.wire.RecordedEventWriter;
 import io.ridgeline.runtime.wire.StoredEvent;
 import io.ridgeline.spi.PartitionId;
-import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.Ordinals;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.storage.StorageException;
@@ -35,7 +34,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the events of a group with an ordered merge of all partitions. After a failure, the next
@@ -48,7 +46,7 @@ public final class GroupFeed implements EventFeed {
     private final Runnable wake;
     private final List<ScanLane> begun = new ArrayList<>();
     private EventFilter indexFilter;
-    private @Nullable Predicate<Events> selectsTrimmed;
+    private @Nullable TrimmedEvents trimmed;
     private Consumer<Partition> onPartition = _ -> {};
     private @Nullable EventScan scan;
     private @Nullable Sink sink;
@@ -75,7 +73,7 @@ public final class GroupFeed implements EventFeed {
     /// Adds a placeholder for each trimmed event of the group (G19). Call it before the first read.
     public void reportTrimmed() {
         indexFilter = indexFilter.withTrimmed();
-        selectsTrimmed = selection.ofPlaceholders();
+        trimmed = selection.trimmedEvents();
     }
 
     /// Tells a listener of each partition that a merge begins to read.
@@ -215,24 +213,10 @@ public final class GroupFeed implements EventFeed {
                                             : encode(event));
         }
 
-        /// Erased and skipped events have placeholders, too, but no group would have got them.
         private boolean isSelectedAndTrimmed(StoredEvent event) {
-            Events content = event.content();
-            return selectsTrimmed != null
-                    && content.type().equals(HiddenEvents.PLACEHOLDER_TYPE)
-                    && content.metadataLength() == 0
-                    && selection.hasSource(event.transaction(), content)
-                    && selectsTrimmed.test(content)
-                    && !isSkipped(event);
-        }
-
-        private boolean isSkipped(StoredEvent event) {
-            return begun.stream()
-                    .map(ScanLane::partition)
-                    .filter(partition -> partition.id().equals(event.partition()))
-                    .anyMatch(partition ->
-                            partition.published().skipped().get(event.content().sequence())
-                                    != null);
+            return trimmed != null
+                    && trimmed.contains(event, begun)
+                    && selection.hasSource(event.transaction(), event.content());
         }
 
         /// A notice follows the events of its subject to the same member.

@@ -2,6 +2,7 @@ package io.ridgeline.runtime.group.feed;
 
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.v1.GroupStart;
+import io.ridgeline.api.v1.OrderStart;
 import io.ridgeline.api.v1.PartitionPosition;
 import io.ridgeline.api.v1.Position;
 import io.ridgeline.engine.request.TransactionAttempt;
@@ -94,6 +95,24 @@ public record GroupPlaces(NodeContext context, ReadService reads) {
                         .min()
                         .orElseThrow();
         return new GroupOrigin(Math.max(after, lowest), ordinals, 0);
+    }
+
+    /// {@return the ordinal up to which all events lie before a place}
+    public long ordinal(String field, OrderStart place) {
+        LocalPartitions partitions = reads.scope().partitions();
+        MergeStart checked =
+                MergeStart.of(
+                        new MergeStart.Request(
+                                field + ".",
+                                Position.getDefaultInstance(),
+                                place,
+                                Direction.FORWARD,
+                                true),
+                        partitions.localPartitions(List.of()),
+                        new Positions(partitions));
+        long ordinal = checked.range().first() - 1;
+        requireNotInFuture(field, ordinal);
+        return ordinal;
     }
 
     /// Checks an ordinal from a client, which becomes a checkpoint and so raises the clock. Does

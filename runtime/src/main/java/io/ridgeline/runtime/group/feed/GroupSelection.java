@@ -10,11 +10,11 @@ import io.ridgeline.api.v1.GroupMode;
 import io.ridgeline.api.v1.RetryPolicy;
 import io.ridgeline.api.v1.Tag;
 import io.ridgeline.engine.group.GroupSettings;
-import io.ridgeline.engine.query.HiddenEvents;
 import io.ridgeline.engine.request.SystemNames;
 import io.ridgeline.runtime.access.NoticeStreams;
 import io.ridgeline.runtime.access.StreamPrefixes;
 import io.ridgeline.runtime.read.cursor.EventFilter;
+import io.ridgeline.runtime.read.scan.TrimmedEvents;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.refusal.Require;
 import io.ridgeline.runtime.wire.QueryParser;
@@ -29,7 +29,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /// The events of a group. Immutable.
@@ -236,24 +235,15 @@ public final class GroupSelection {
                         || definition.getStream().equals(NoticeStreams.subjectOf(event.stream())));
     }
 
-    /// {@return a test for whether the filter had selected the event behind a placeholder}
-    Predicate<Events> ofPlaceholders() {
-        EventFilter deleted = filter.withTrimmed();
-        return placeholder ->
-                SystemNames.isClientStream(placeholder.stream())
-                        && !SystemNames.isSystemEvent(HiddenEvents.originalType(placeholder))
-                        && deleted.matches(placeholder);
+    TrimmedEvents trimmedEvents() {
+        return new TrimmedEvents(filter);
     }
 
     /// Checks that the filter needs only the facts that remain of a trimmed event.
     ///
     /// @param field the field of the request that needs this
     public void requireKnownAfterTrims(String field) {
-        Filter given = definition.getFilter();
-        if (given.getTagsCount() > 0 || given.hasQuery() || !given.getTypePattern().isEmpty()) {
-            throw RefusedException.invalid(
-                    field, "does not work with a filter that has tags, a query or a type pattern");
-        }
+        TrimmedEvents.requireKnownAfterTrims(field, definition.getFilter());
     }
 
     /// {@return a filter with which indexes find the events}

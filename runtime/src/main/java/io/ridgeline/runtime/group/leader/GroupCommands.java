@@ -2,6 +2,7 @@ package io.ridgeline.runtime.group.leader;
 
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.UnknownFieldSet;
+import io.ridgeline.api.v1.AdvanceGroupRequest;
 import io.ridgeline.api.v1.CreateGroupRequest;
 import io.ridgeline.api.v1.DeleteGroupRequest;
 import io.ridgeline.api.v1.ErrorCode;
@@ -70,6 +71,7 @@ final class GroupCommands {
                                     group(request.as(ResumeGroupRequest.parser()).getGroup()),
                                     false);
                     case RESET -> reset(request.as(ResetGroupRequest.parser()));
+                    case ADVANCE -> advance(request.as(AdvanceGroupRequest.parser()));
                     case DELETE -> delete(request.as(DeleteGroupRequest.parser()));
                     case LIST_PARKED -> {
                         ListParkedStreamsRequest list =
@@ -241,6 +243,15 @@ final class GroupCommands {
             group.reset(origin.after(), origin.places());
         }
         return change(group, !reset.getDryRun());
+    }
+
+    private GroupChange advance(AdvanceGroupRequest advance) {
+        Group group = group(advance.getGroup());
+        long before = group.checkpoint();
+        if (!group.advance(Objects.requireNonNull(request.origin()).after())) {
+            throw GroupRefusals.cannotAdvance(group);
+        }
+        return change(group, group.checkpoint() > before);
     }
 
     private GroupChange delete(DeleteGroupRequest delete) {

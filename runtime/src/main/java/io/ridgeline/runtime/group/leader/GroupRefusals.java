@@ -72,6 +72,27 @@ public final class GroupRefusals {
                         .formatted(group));
     }
 
+    static RefusedException cannotAdvance(Group group) {
+        String obstacle =
+                !group.pauseReason().isEmpty()
+                        ? "is paused"
+                        : group.members().isEmpty() ? "has parked streams" : "has members";
+        return of(
+                ErrorCode.GROUP_BLOCKED,
+                group.name(),
+                "cannot advance group %1$s, since it %2$s; see 'ridgeline group show %1$s'"
+                        .formatted(group.name(), obstacle));
+    }
+
+    /// {@return the error while the leader may be a node that does not know `AdvanceGroup`}
+    public static RefusedException advanceBeforeUpgrade(String group) {
+        return of(
+                ErrorCode.UPGRADE_REQUIRED,
+                group,
+                "cannot advance group %s; upgrade all nodes, and run 'ridgeline upgrade finish'"
+                        .formatted(group));
+    }
+
     static RefusedException tooManyGroups(String group) {
         return of(
                 ErrorCode.COMMAND_REFUSED,

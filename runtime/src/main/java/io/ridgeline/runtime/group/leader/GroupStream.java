@@ -63,8 +63,11 @@ final class GroupStream {
 
     /// {@return whether the stream may have records that the last release cannot read}
     static boolean hasFinishedUpgrade(NodeContext context) {
-        return context.partitions().ofKey(KEY.partitionKey()).published().logVersion()
-                >= Protocol.SAFE_DELETION;
+        return logVersion(context) >= Protocol.SAFE_DELETION;
+    }
+
+    static int logVersion(NodeContext context) {
+        return context.partitions().ofKey(KEY.partitionKey()).published().logVersion();
     }
 
     /// {@return the time for which events are kept that are not needed any more}

@@ -1,6 +1,7 @@
 package io.ridgeline.runtime.group.leader;
 
 import io.ridgeline.api.v1.ErrorCode;
+import io.ridgeline.engine.Protocol;
 import io.ridgeline.engine.group.Directive;
 import io.ridgeline.engine.group.GroupCodec;
 import io.ridgeline.engine.group.Report;
@@ -93,6 +94,11 @@ public final class LeaderLink {
     /// {@return whether no node runs an earlier release any more}
     public boolean hasFinishedUpgrade() {
         return GroupStream.hasFinishedUpgrade(context);
+    }
+
+    /// {@return whether all nodes know [LeaderRequest.Kind#ADVANCE], which came with timers}
+    public boolean canAdvance() {
+        return GroupStream.logVersion(context) >= Protocol.TIMERS;
     }
 
     /// Sends a report, which may be lost.

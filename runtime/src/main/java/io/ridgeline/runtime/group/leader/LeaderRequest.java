@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param message the request of the API
 /// @param prefixes the streams to which the caller is limited; empty for all
-/// @param origin the start of a new group, or of one that is reset. Without it, `CREATE` only
-///   accepts an existing group
+/// @param origin the start of a new group, or of one that is reset or advanced. Without it,
+///   `CREATE` only accepts an existing group
 /// @param write the write to wait for
 public record LeaderRequest(
         Kind kind,
@@ -41,7 +41,8 @@ public record LeaderRequest(
         RESET,
         DELETE,
         RETRY,
-        SKIP;
+        SKIP,
+        ADVANCE;
 
         /// {@return whether a second execution would have another effect, or another answer}
         boolean isUnsafeToRepeat() {

@@ -185,13 +185,20 @@ public record ScanRequest(
                     throw RefusedException.invalid(
                             "all.end", "cannot be combined with an opaque_checkpoint");
                 }
+                if (from.getReportsTrimmed()) {
+                    TrimmedEvents.requireKnownAfterTrims(
+                            "all.reports_trimmed", request.getFilter());
+                    if (!from.getOrdered()) {
+                        throw RefusedException.invalid("all.reports_trimmed", "needs all.ordered");
+                    }
+                }
                 yield endless(
                         new Source.Merged(
                                 from.getPartitionsList(), from.getStart(), from.getOrdered()),
                         from.hasEnd()
                                 ? new Start.Next()
                                 : new Start.After("all.after", from.getAfter()),
-                        filter);
+                        from.getReportsTrimmed() ? () -> filter.get().withTrimmed() : filter);
             }
             case SOURCE_NOT_SET ->
                     throw RefusedException.invalid("source", "set stream, key, partition or all");
