@@ -126,6 +126,7 @@
     <axon5.version>5.0.1</axon5.version>
     <reactor.version>3.8.0</reactor.version>
     <pekko.version>1.7.0</pekko.version>
+    <kafka.version>4.4.0</kafka.version>
     <pekko-scala.version>2.13.18</pekko-scala.version>
     <kotlin.version>2.3.10</kotlin.version>
     <spring-boot.version>4.2.0</spring-boot.version>
@@ -736,6 +737,7 @@
     <profile>
       <id>dist</id>
       <modules>
+        <module>connectors/kafka</module>
         <module>dist</module>
       </modules>
     </profile>
@@ -773,6 +775,7 @@
       </activation>
       <modules>
         <module>adapters</module>
+        <module>connectors/kafka</module>
         <module>compatibility</module>
       </modules>
     </profile>

@@ -42,6 +42,12 @@
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>
+    <fileSet>
+      <directory>../connectors/kafka/target/plugins</directory>
+      <outputDirectory>connectors</outputDirectory>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
     <!-- Error messages and alerts name pages of the manual, which in turn uses these files. -->
     <fileSet>
       <directory>../docs</directory>

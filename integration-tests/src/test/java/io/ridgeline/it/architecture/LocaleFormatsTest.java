@@ -33,7 +33,8 @@ class LocaleFormatsTest {
                     "cli",
                     "plugins",
                     "fronts",
-                    "adapters");
+                    "adapters",
+                    "connectors");
     private static final Pattern LITERAL =
             Pattern.compile("(Locale\\.ROOT,\\s*)?\"((?:[^\"\\\\\\n]++|\\\\.)*+)\"");
     private static final Pattern NUMBER = Pattern.compile("%[-0-9$]*(\\.[0-9]+)?[df]");

@@ -1,0 +1,57 @@
+package io.ridgeline.kafka;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.apache.kafka.connect.errors.ConnectException;
+import org.apache.kafka.connect.source.SourceRecord;
+import org.apache.kafka.connect.source.SourceTask;
+import org.jspecify.annotations.Nullable;
+
+/// The one task of a [RidgelineSourceConnector]. Connect calls it on one thread.
+public final class RidgelineSourceTask extends SourceTask {
+    /// Connect pauses and stops a task only between polls.
+    private static final Duration POLL_TIMEOUT = Duration.ofMillis(200);
+
+    private final BatchQueue queue = new BatchQueue();
+    private @Nullable Reader reader;
+    private @Nullable Publisher publisher;
+
+    /// Called by Kafka Connect.
+    public RidgelineSourceTask() {}
+
+    @Override
+    public String version() {
+        return RidgelineSourceConnector.release();
+    }
+
+    @Override
+    public void start(Map<String, String> given) {
+        // A worker may lack the files that another one had when it validated the settings.
+        Problems problems = SettingsCheck.of(given);
+        if (!problems.isEmpty()) {
+            throw new ConnectException(problems.toString());
+        }
+        Settings settings = new Settings(given);
+        Offset stored = Offset.stored(context.offsetStorageReader());
+        publisher = new Publisher(settings, stored, System.nanoTime());
+        reader = new Reader(settings, stored, context.offsetStorageReader(), queue);
+        reader.start();
+    }
+
+    @Override
+    public @Nullable List<SourceRecord> poll() throws InterruptedException {
+        List<SourceRecord> records =
+                Objects.requireNonNull(publisher)
+                        .recordsOf(queue.take(POLL_TIMEOUT), System.nanoTime());
+        return records.isEmpty() ? null : records;
+    }
+
+    @Override
+    public void stop() {
+        if (reader != null) {
+            reader.close();
+        }
+    }
+}

@@ -1,0 +1,96 @@
+package io.ridgeline.kafka;
+
+import static io.ridgeline.kafka.Settings.require;
+
+import io.ridgeline.client.RidgelineClient;
+import io.ridgeline.client.internal.ConnectionSecurity;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+
+/// Finds all wrong settings of a connector, without asking a node.
+final class SettingsCheck {
+    private SettingsCheck() {}
+
+    static Problems of(Map<String, String> given) {
+        Settings settings = new Settings(given);
+        Problems problems = new Problems(settings.parsed());
+        Set<String> known = Settings.definition().names();
+        new TreeSet<>(given.keySet())
+                .stream()
+                        .filter(key -> key.startsWith(Settings.PREFIX) && !known.contains(key))
+                        .forEach(key -> problems.add(key, "is unknown, expected one of " + known));
+        checkConnection(settings, problems);
+        checkEvents(settings, problems);
+        checkTopics(settings, problems);
+        checkWorker(given, problems);
+        return problems;
+    }
+
+    private static void checkConnection(Settings settings, Problems problems) {
+        problems.check(
+                Settings.SERVERS,
+                () -> RidgelineClient.builder().servers(settings.text(Settings.SERVERS)));
+        problems.check(Settings.TOKEN, settings::token);
+        problems.check(
+                Settings.TLS_CA,
+                () ->
+                        ConnectionSecurity.of(
+                                true, settings.file(Settings.TLS_CA), List.of(), null, null, null));
+        problems.check(
+                Settings.TLS_CERTIFICATE,
+                () ->
+                        ConnectionSecurity.of(
+                                true,
+                                null,
+                                List.of(),
+                                settings.file(Settings.TLS_CERTIFICATE),
+                                settings.keyFile(),
+                                null));
+    }
+
+    private static void checkEvents(Settings settings, Problems problems) {
+        problems.check(Settings.GROUP, settings::group);
+        problems.check(Settings.START, settings::startTime);
+        problems.check(Settings.STREAM_PREFIXES, () -> settings.list(Settings.STREAM_PREFIXES));
+        problems.check(Settings.TYPES, () -> settings.list(Settings.TYPES));
+        problems.check(
+                Settings.TAGS,
+                () ->
+                        require(
+                                settings.tags().isEmpty() || !settings.failsOnTrimmed(),
+                                "trimmed events lose their tags, so their loss would go unnoticed; accept that with "
+                                        + Settings.ON_TRIMMED
+                                        + "=skip"));
+    }
+
+    private static void checkTopics(Settings settings, Problems problems) {
+        problems.check(Settings.TOPIC, () -> new TopicTemplate(settings.text(Settings.TOPIC)));
+        for (String key : List.of(Settings.ERASURE_TOPIC, Settings.HEARTBEAT_TOPIC)) {
+            if (!settings.text(key).isEmpty()) {
+                problems.check(key, () -> TopicTemplate.requireName(settings.text(key)));
+            }
+        }
+    }
+
+    /// Checks the settings of Connect itself that would change or drop records without an error.
+    private static void checkWorker(Map<String, String> given, Problems problems) {
+        requireConverter(given, "key.converter", "storage.StringConverter", problems);
+        requireConverter(given, "value.converter", "converters.ByteArrayConverter", problems);
+        if (String.valueOf(given.get("errors.tolerance")).strip().equalsIgnoreCase("all")) {
+            problems.add(
+                    "errors.tolerance", "'all' would drop events that Kafka refuses; use 'none'");
+        }
+    }
+
+    private static void requireConverter(
+            Map<String, String> given, String key, String usual, Problems problems) {
+        if (given.get(key) == null) {
+            problems.add(
+                    key,
+                    "is not set, and the worker's converter may wrap the records in JSON; set it to org.apache.kafka.connect."
+                            + usual);
+        }
+    }
+}
