@@ -1,31 +1,28 @@
 package io.ridgeline.kafka;
 
-import io.ridgeline.api.forms.ReservedNames;
+import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.RecordedEvent;
+import io.ridgeline.client.RidgelineException;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Decides which events become records, and gives each record its offset. For one thread.
 final class Publisher {
-    private static final Logger LOG = LoggerFactory.getLogger(Publisher.class);
-
     private final Records records;
     private final long heartbeatNanos;
 
     /// The ordinal of the last event that was sent, or passed by an operator.
     private long ordinal;
 
-    /// The checkpoint after all events so far, and the one in the last record.
+    /// The checkpoint after all events so far, and the one in the last heartbeat.
     private String checkpoint = "";
 
-    private String sentCheckpoint = "";
+    private String beatCheckpoint = "";
 
-    private long sentAtNanos;
+    private long beatAtNanos;
 
     /// Thrown once the records before its event are with Connect.
     private @Nullable ConnectException failure;
@@ -35,7 +32,7 @@ final class Publisher {
         records = new Records(settings);
         heartbeatNanos = settings.heartbeatInterval().toNanos();
         ordinal = start == null ? -1 : start.ordinal();
-        sentAtNanos = nowNanos;
+        beatAtNanos = nowNanos;
     }
 
     /// @throws ConnectException if the next event cannot be sent
@@ -51,20 +48,39 @@ final class Publisher {
         if (result.isEmpty() && failure != null) {
             throw failure;
         }
-        if (result.isEmpty() && isHeartbeatDue(nowNanos)) {
+        // Also between other records: Connect stores no offset for those that a transformation
+        // drops.
+        if (failure == null && isHeartbeatDue(nowNanos)) {
             result.add(records.heartbeat(new Offset(checkpoint, ordinal)));
-            sentCheckpoint = checkpoint;
-        }
-        if (!result.isEmpty()) {
-            sentAtNanos = nowNanos;
+            beatCheckpoint = checkpoint;
+            beatAtNanos = nowNanos;
         }
         return result;
     }
 
     private boolean isHeartbeatDue(long nowNanos) {
         return records.sendsHeartbeats()
-                && nowNanos - sentAtNanos >= heartbeatNanos
-                && !checkpoint.equals(sentCheckpoint);
+                && nowNanos - beatAtNanos >= heartbeatNanos
+                && !checkpoint.equals(beatCheckpoint);
+    }
+
+    /// {@return the failure of the task after its subscription has ended, with a remedy}
+    ConnectException explain(ConnectException end) {
+        if (failure != null) {
+            return failure;
+        }
+        if (!(end.getCause() instanceof RidgelineException e
+                && e.code() == ErrorCode.HISTORY_MISMATCH)) {
+            return end;
+        }
+        String remedy =
+                ordinal < 0
+                        ? "delete its offsets and its group, and set a time in " + Settings.START
+                        : "and PATCH its offsets with " + new Offset("", ordinal).toRequest();
+        return new ConnectException(
+                "the offset is not in the history of this cluster (%s). If %s is right, a restore or a recovery may have lost events that are in Kafka. To go on with the events that Kafka lacks, stop the connector, %s"
+                        .formatted(e.getMessage(), Settings.SERVERS, remedy),
+                e);
     }
 
     private void add(BatchQueue.Batch batch, List<SourceRecord> result) {
@@ -74,7 +90,6 @@ final class Publisher {
             String place = i == events.size() - 1 ? batch.after() : batch.before();
             result.add(recordOf(event, new Offset(place, event.ordinal())));
             ordinal = event.ordinal();
-            sentCheckpoint = place;
         }
         checkpoint = batch.after();
     }
@@ -82,12 +97,6 @@ final class Publisher {
     /// Like a group, it leaves out the records of the system, and erased and skipped events.
     private boolean isWanted(RecordedEvent event) {
         String type = event.type();
-        if (type.equals(ReservedNames.GIVEN_UP_TYPE)) {
-            LOG.warn(
-                    "a recovery of Ridgeline has lost event {} of partition {}",
-                    event.sequence(),
-                    event.partition());
-        }
         return event.ordinal() > ordinal
                 && (event.isErasureNotice()
                         || event.isTrimmed()
@@ -111,7 +120,7 @@ final class Publisher {
 
     private static ConnectException refusal(RecordedEvent event, Offset after, String cause) {
         return new ConnectException(
-                "cannot send version %s of stream %s: %s. To leave out only this event, check that the events before it are in Kafka, stop the connector, and PATCH its offsets with %s"
+                "cannot send version %s of stream %s: %s. To leave out only this event, stop the connector, and PATCH its offsets with %s"
                         .formatted(
                                 event.version(),
                                 event.stream().replaceAll("\\p{Cc}", "?"),

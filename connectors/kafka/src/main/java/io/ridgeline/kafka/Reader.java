@@ -9,6 +9,7 @@ import java.time.Instant;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Semaphore;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.storage.OffsetStorageReader;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +43,7 @@ final class Reader implements AutoCloseable {
     private final OffsetStorageReader offsets;
     private final BatchQueue queue;
     private final Thread thread;
+    private final Semaphore commits = new Semaphore(0);
     private volatile boolean isClosed;
 
     /// The error code or class of the failure that was logged last; null after a success.
@@ -75,12 +77,12 @@ final class Reader implements AutoCloseable {
         }
     }
 
-    private @Nullable String open(@Nullable Offset start) throws InterruptedException {
+    private @Nullable Offset open(@Nullable Offset start) throws InterruptedException {
         while (true) {
             try {
-                String checkpoint = hold.open(start);
+                Offset place = hold.open(start);
                 loggedFailure = null;
-                return checkpoint;
+                return place;
             } catch (RidgelineException e) {
                 if (isClosed || !OUTAGES.contains(e.code())) {
                     throw e;
@@ -91,7 +93,7 @@ final class Reader implements AutoCloseable {
         }
     }
 
-    private Subscription subscribe(@Nullable String checkpoint) {
+    private Subscription subscribe(@Nullable Offset place) {
         SubscriptionBuilder events = settings.subscription(client);
         if (settings.failsOnTrimmed()) {
             events.reportTrimmed();
@@ -100,19 +102,29 @@ final class Reader implements AutoCloseable {
             events.erasureNotices();
         }
         Instant time = settings.startTime();
-        if (checkpoint != null) {
-            events.fromCheckpoint(checkpoint);
+        if (place != null) {
+            place.start(events);
         } else if (time != null) {
             events.fromTime(time);
         }
         return events.start(queue);
     }
 
+    /// Connect has committed, and so may have stored another offset. Any thread may call it.
+    void onCommitted() {
+        commits.release();
+    }
+
     /// Reads the offset back from Connect. `commit()` does not say which records it covers
     /// (KAFKA-5716), and `commitRecord()` comes before the offset is stored.
+    ///
+    /// A read flushes the task's producer, which can hold up the worker while Kafka is away
+    /// (KAFKA-17871). So each one waits for a commit.
     private void advanceUntilClosed() throws InterruptedException {
         Offset advanced = null;
         while (!isClosed) {
+            commits.drainPermits();
+            commits.acquire();
             try {
                 Offset stored = Offset.stored(offsets);
                 if (stored != null && !stored.equals(advanced)) {
@@ -140,13 +152,6 @@ final class Reader implements AutoCloseable {
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
         if (cause instanceof ConnectException explained) {
             queue.fail(explained);
-        } else if (cause instanceof RidgelineException e
-                && e.code() == ErrorCode.HISTORY_MISMATCH) {
-            queue.fail(
-                    new ConnectException(
-                            "Ridgeline does not have the history that Kafka has got: %s. If %s names the right cluster, a restore or a recovery has lost events that are in Kafka. Stop the connector, delete its offsets and its group, and set %s; see docs/kafka.md"
-                                    .formatted(e.getMessage(), Settings.SERVERS, Settings.START),
-                            e));
         } else {
             queue.fail(
                     new ConnectException(

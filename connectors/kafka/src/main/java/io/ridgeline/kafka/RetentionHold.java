@@ -71,25 +71,20 @@ final class RetentionHold {
     /// Creates the group unless it exists.
     ///
     /// @param stored Connect's offset; null before the first record
-    /// @return the checkpoint at which to subscribe; null to begin at the first event or at a time
-    @Nullable String open(@Nullable Offset stored) throws InterruptedException {
+    /// @return the place at which to subscribe; null to begin at the first event or at a time
+    @Nullable Offset open(@Nullable Offset stored) throws InterruptedException {
         Map<String, String> labels = check();
-        Group group = definition();
-        String checkpoint = stored == null ? null : stored.checkpoint();
-        if (checkpoint == null && settings.startsAtEnd()) {
-            checkpoint = labels == null ? null : labels.get(END_LABEL);
-            if (checkpoint == null) {
-                checkpoint = presentEnd();
-                group.label(END_LABEL, checkpoint)
-                        .from(GroupStart.atCheckpoint(checkpoint))
-                        .create();
-                return checkpoint;
+        if (stored == null && settings.startsAtEnd()) {
+            String end = labels == null ? null : labels.get(END_LABEL);
+            if (end == null) {
+                end = presentEnd();
+                definition().label(END_LABEL, end).from(GroupStart.atCheckpoint(end)).create();
             }
+            return new Offset(end, -1);
+        } else if (labels == null) {
+            definition().from(startAt(stored)).create();
         }
-        if (labels == null) {
-            group.from(startAt(checkpoint)).create();
-        }
-        return checkpoint;
+        return stored;
     }
 
     private Group definition() {
@@ -100,10 +95,10 @@ final class RetentionHold {
         return group;
     }
 
-    private GroupStart startAt(@Nullable String checkpoint) {
+    private GroupStart startAt(@Nullable Offset stored) {
         Instant time = settings.startTime();
-        return checkpoint != null
-                ? GroupStart.atCheckpoint(checkpoint)
+        return stored != null
+                ? stored.toGroupStart()
                 : time != null ? GroupStart.at(time) : GroupStart.START;
     }
 
@@ -129,7 +124,19 @@ final class RetentionHold {
         }
     }
 
-    void advance(Offset stored) {
-        client.groups().advance(settings.group(), stored.checkpoint());
+    /// Creates the group again if it was deleted.
+    void advance(Offset stored) throws InterruptedException {
+        if (stored.checkpoint().isEmpty()) {
+            // The offset of the next record has one.
+            return;
+        }
+        try {
+            client.groups().advance(settings.group(), stored.checkpoint());
+        } catch (RidgelineException e) {
+            if (e.code() != ErrorCode.NOT_FOUND) {
+                throw e;
+            }
+            open(stored);
+        }
     }
 }

@@ -9,13 +9,14 @@ import org.apache.kafka.connect.source.SourceRecord;
 import org.apache.kafka.connect.source.SourceTask;
 import org.jspecify.annotations.Nullable;
 
-/// The one task of a [RidgelineSourceConnector]. Connect calls it on one thread.
+/// The one task of a [RidgelineSourceConnector]. Connect may call [#commit] on another thread than
+/// the rest.
 public final class RidgelineSourceTask extends SourceTask {
     /// Connect pauses and stops a task only between polls.
     private static final Duration POLL_TIMEOUT = Duration.ofMillis(200);
 
     private final BatchQueue queue = new BatchQueue();
-    private @Nullable Reader reader;
+    private volatile @Nullable Reader reader;
     private @Nullable Publisher publisher;
 
     /// Called by Kafka Connect.
@@ -42,10 +43,23 @@ public final class RidgelineSourceTask extends SourceTask {
 
     @Override
     public @Nullable List<SourceRecord> poll() throws InterruptedException {
-        List<SourceRecord> records =
-                Objects.requireNonNull(publisher)
-                        .recordsOf(queue.take(POLL_TIMEOUT), System.nanoTime());
+        Publisher started = Objects.requireNonNull(publisher);
+        List<BatchQueue.Batch> batches;
+        try {
+            batches = queue.take(POLL_TIMEOUT);
+        } catch (ConnectException e) {
+            throw started.explain(e);
+        }
+        List<SourceRecord> records = started.recordsOf(batches, System.nanoTime());
         return records.isEmpty() ? null : records;
+    }
+
+    @Override
+    public void commit() {
+        Reader started = reader;
+        if (started != null) {
+            started.onCommitted();
+        }
     }
 
     @Override

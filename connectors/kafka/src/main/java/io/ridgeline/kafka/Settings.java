@@ -122,7 +122,7 @@ final class Settings {
                         Type.STRING,
                         "start",
                         MEDIUM,
-                        "The place at which a connector without an offset begins: start, end, or a time such as 2027-01-31T12:00:00Z.")
+                        "The place at which a connector without an offset begins: start, end, or a time such as 2027-01-01T12:00:00Z.")
                 .define(
                         ON_TRIMMED,
                         Type.STRING,
@@ -169,7 +169,7 @@ final class Settings {
                         60_000,
                         Range.between(100, 86_400_000),
                         LOW,
-                        "The time without other records after which a heartbeat is sent.");
+                        "The time between two heartbeats.");
     }
 
     List<ConfigValue> parsed() {
@@ -238,7 +238,7 @@ final class Settings {
                     : OffsetDateTime.parse(text(START)).toInstant();
         } catch (DateTimeParseException e) {
             throw new IllegalArgumentException(
-                    "is '%s', expected start, end, or a time such as 2027-01-31T12:00:00Z"
+                    "is '%s', expected start, end, or a time such as 2027-01-01T12:00:00Z"
                             .formatted(text(START)),
                     e);
         }

@@ -4,6 +4,7 @@ import static io.ridgeline.kafka.Settings.require;
 
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.internal.ConnectionSecurity;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -52,7 +53,12 @@ final class SettingsCheck {
 
     private static void checkEvents(Settings settings, Problems problems) {
         problems.check(Settings.GROUP, settings::group);
-        problems.check(Settings.START, settings::startTime);
+        problems.check(
+                Settings.START,
+                () -> {
+                    Instant time = settings.startTime();
+                    require(time == null || time.isBefore(Instant.now()), "is in the future");
+                });
         problems.check(Settings.STREAM_PREFIXES, () -> settings.list(Settings.STREAM_PREFIXES));
         problems.check(Settings.TYPES, () -> settings.list(Settings.TYPES));
         problems.check(
@@ -78,9 +84,25 @@ final class SettingsCheck {
     private static void checkWorker(Map<String, String> given, Problems problems) {
         requireConverter(given, "key.converter", "storage.StringConverter", problems);
         requireConverter(given, "value.converter", "converters.ByteArrayConverter", problems);
-        if (String.valueOf(given.get("errors.tolerance")).strip().equalsIgnoreCase("all")) {
-            problems.add(
-                    "errors.tolerance", "'all' would drop events that Kafka refuses; use 'none'");
+        refuse(
+                given,
+                "errors.tolerance",
+                "all",
+                "would drop events that Kafka refuses; use 'none'",
+                problems);
+        // A task that fails aborts its open transaction.
+        refuse(
+                given,
+                "transaction.boundary",
+                "interval",
+                "would keep the events before a refused one out of Kafka; use 'poll'",
+                problems);
+    }
+
+    private static void refuse(
+            Map<String, String> given, String key, String value, String reason, Problems problems) {
+        if (String.valueOf(given.get(key)).strip().equalsIgnoreCase(value)) {
+            problems.add(key, "'" + value + "' " + reason);
         }
     }
 

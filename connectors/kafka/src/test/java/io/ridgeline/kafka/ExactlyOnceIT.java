@@ -65,17 +65,10 @@ class ExactlyOnceIT {
 
     @Test
     @Tag("long")
-    void soItIsAfterManyOfThemWithTransactionsOfAnInterval() throws Exception {
+    void eachEventIsInTheTopicOnceAfterManyKillsAndSplits() throws Exception {
         KillRun run = new KillRun(kafka, "often");
 
-        assertThat(
-                        run.run(
-                                5,
-                                "transaction.boundary",
-                                "interval",
-                                "transaction.boundary.interval.ms",
-                                "3000"))
-                .isEqualTo(run.stored());
+        assertThat(run.run(5, EXACTLY_ONCE)).isEqualTo(run.stored());
     }
 
     @Test

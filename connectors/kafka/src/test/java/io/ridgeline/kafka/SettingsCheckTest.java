@@ -52,6 +52,8 @@ class SettingsCheckTest {
                     ridgeline.erasure.topic | erased.{type} | not the name of a topic
                     ridgeline.heartbeat.topic | .. | not the name of a topic
                     ridgeline.heartbeat.interval.ms | 0 | at least 100
+                    ridgeline.start | 2999-01-01T00:00:00Z | in the future
+                    transaction.boundary | INTERVAL | use 'poll'
                     errors.tolerance | all | would drop events
                     """)
     void aWrongSettingIsNamedWithItsCause(String key, String value, String cause) {
@@ -79,7 +81,7 @@ class SettingsCheckTest {
                                 settings(
                                         Settings.TOKEN, "secret\r\n",
                                         Settings.SERVERS, " a:1 , b:2 ",
-                                        Settings.START, "2027-01-31T12:00:00+01:00 ",
+                                        Settings.START, "2020-01-31T12:00:00+01:00 ",
                                         Settings.TYPES, "Placed, Paid")))
                 .isEmpty();
     }
@@ -114,7 +116,7 @@ class SettingsCheckTest {
                 .isTrue();
         for (Map<String, ?> offset :
                 List.<Map<String, ?>>of(
-                        Map.of("ordinal", 7),
+                        Map.of("ordinal", -1),
                         Map.of("checkpoint", ""),
                         Map.of("checkpoint", "AQ", "ordinal", 7.5),
                         Map.of("checkpoint", "AQ", "ordnial", 7))) {

@@ -55,7 +55,11 @@ final class TaskDriver implements AutoCloseable, SourceTaskContext, OffsetStorag
     /// Waits until the task has read the present offset, and has acted on it.
     void awaitOffsetRead() {
         int before = offsetReads.get();
-        await().atMost(PATIENCE).until(() -> offsetReads.get() >= before + 2);
+        await().atMost(PATIENCE)
+                .until(() -> {
+                    task.commit();
+                    return offsetReads.get() >= before + 2;
+                });
     }
 
     @Override

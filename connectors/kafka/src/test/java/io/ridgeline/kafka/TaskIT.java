@@ -264,18 +264,42 @@ class TaskIT {
     }
 
     @Test
-    void theOffsetOfAnotherHistoryFailsTheTask() {
+    void lostHistoryFailsTheTaskWithAnOffsetThatContinues() {
         append("1");
         SourceRecord last;
         try (TaskDriver task = start(null)) {
             last = task.take(1).getFirst();
         }
+        Offset remedy = new Offset("", stored().getFirst().ordinal());
 
-        try (TestStore other = TestStore.start();
-                TaskDriver task = start(last, Settings.SERVERS, other.servers())) {
-            assertThatThrownBy(() -> task.take(1))
-                    .hasMessageContaining("does not have the history")
-                    .hasMessageContaining("delete its offsets");
+        try (TestStore other = TestStore.start()) {
+            other.client().append(stream).event("Placed", "2").send();
+            try (TaskDriver task = start(last, Settings.SERVERS, other.servers())) {
+                assertThatThrownBy(() -> task.take(1))
+                        .hasMessageContaining("not in the history of this cluster")
+                        .hasMessageEndingWith(remedy.toRequest());
+            }
+            SourceRecord patched =
+                    new SourceRecord(Offset.PARTITION, remedy.toMap(), name, null, null);
+            try (TaskDriver task = start(patched, Settings.SERVERS, other.servers())) {
+                assertThat(values(task.take(1))).containsExactly("2");
+            }
+        }
+    }
+
+    @Test
+    void aDeletedGroupIsCreatedAgainAtTheOffset() {
+        append("1");
+        try (TaskDriver task = start(null)) {
+            SourceRecord first = task.take(1).getFirst();
+            append("2");
+            client.groups().delete(group, false);
+
+            task.store(first);
+            task.awaitOffsetRead();
+
+            assertThat(client.groups().status(group).checkpoint())
+                    .isBetween(stored().get(0).ordinal(), stored().get(1).ordinal() - 1);
         }
     }
 
