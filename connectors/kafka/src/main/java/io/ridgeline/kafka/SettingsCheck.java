@@ -57,7 +57,9 @@ final class SettingsCheck {
                 Settings.START,
                 () -> {
                     Instant time = settings.startTime();
-                    require(time == null || time.isBefore(Instant.now()), "is in the future");
+                    // The clocks of the nodes may be ahead of this one.
+                    Instant latest = Instant.now().plusSeconds(60);
+                    require(time == null || time.isBefore(latest), "is in the future");
                 });
         problems.check(Settings.STREAM_PREFIXES, () -> settings.list(Settings.STREAM_PREFIXES));
         problems.check(Settings.TYPES, () -> settings.list(Settings.TYPES));

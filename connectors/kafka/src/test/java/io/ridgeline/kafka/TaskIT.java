@@ -13,6 +13,7 @@ import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
 import io.ridgeline.testkit.TestStore;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -273,6 +274,7 @@ class TaskIT {
         Offset remedy = new Offset("", stored().getFirst().ordinal());
 
         try (TestStore other = TestStore.start()) {
+            other.advance(Duration.ofMinutes(1));
             other.client().append(stream).event("Placed", "2").send();
             try (TaskDriver task = start(last, Settings.SERVERS, other.servers())) {
                 assertThatThrownBy(() -> task.take(1))
