@@ -170,9 +170,10 @@ final class GroupBatches {
     Result handle(Batch batch, BooleanSupplier goesOn) {
         long began = System.nanoTime();
         List<RecordedEvent> events = batch.events();
-        int handled = takesSeveral ? handleTogether(batch, goesOn) : 0;
+        Result together = takesSeveral ? handleTogether(batch, goesOn) : new Result(0, null);
+        int handled = together.handled();
         Delivery live = batch.delivery(false);
-        Throwable failure = null;
+        Throwable failure = together.failure();
         for (int first = handled;
                 handled < events.size()
                         && failure == null
@@ -204,12 +205,13 @@ final class GroupBatches {
                                             Math.min(fitting, sizeMax),
                                             Math.max(size, (long) GROWTH * handled)));
         }
-        return new Result(handled, failure);
+        return new Result(
+                handled, failure instanceof GroupHandler.RequeueException ? null : failure);
     }
 
-    /// {@return the number of events that were handled} Replayed events and others are passed
-    /// separately.
-    private int handleTogether(Batch batch, BooleanSupplier goesOn) {
+    /// {@return the number of events that were handled, with a failure only for a requeue} Replayed
+    /// events and others are passed separately.
+    private Result handleTogether(Batch batch, BooleanSupplier goesOn) {
         List<RecordedEvent> events = batch.events();
         int handled = 0;
         while (events.size() - handled > 1 && goesOn.getAsBoolean()) {
@@ -220,12 +222,14 @@ final class GroupBatches {
             }
             try {
                 handler.handle(batch, handled, end, batch.delivery(isReplay));
+            } catch (GroupHandler.RequeueException e) {
+                return new Result(handled, e);
             } catch (Throwable e) {
                 // The failure of a single event is reported.
-                return handled;
+                return new Result(handled, null);
             }
             handled = end;
         }
-        return handled;
+        return new Result(handled, null);
     }
 }

@@ -15,6 +15,18 @@ public interface GroupHandler {
     /// @throws Exception to have it retried
     void onEvent(RecordedEvent event) throws Exception;
 
+    /// Thrown by a handler to give its events back to the group without counting an attempt, for
+    /// example while the system that it writes to is down. The group delivers them again at once
+    /// and in order, unless it is paused or they are removed. So wait before you throw it.
+    final class RequeueException extends Exception {
+        private static final long serialVersionUID = 1;
+
+        /// Creates the exception, without a stack trace.
+        public RequeueException() {
+            super("the events go back to the group", null, false, false);
+        }
+    }
+
     /// The same, with the generation and the replay flag.
     @FunctionalInterface
     interface WithDelivery {

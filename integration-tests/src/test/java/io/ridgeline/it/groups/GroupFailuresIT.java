@@ -12,6 +12,7 @@ import io.restassured.response.Response;
 import io.ridgeline.client.Erase;
 import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.Group;
+import io.ridgeline.client.GroupHandler;
 import io.ridgeline.client.GroupMember;
 import io.ridgeline.client.GroupStart;
 import io.ridgeline.client.GroupStatus;
@@ -137,6 +138,28 @@ class GroupFailuresIT {
                     .containsSubsequence("park-a@1", "park-a@2");
             until(() -> client.groups().status("parking").retryingStreams() == 0);
         }
+    }
+
+    @Test
+    void aRequeuedBatchComesAgainWholeAndUsesUpNoAttempts() {
+        List.of("requeue-a", "requeue-a", "requeue-a").forEach(GroupFailuresIT::append);
+        List<Integer> attempts = new CopyOnWriteArrayList<>();
+        try (GroupMember _ =
+                client.group("requeue")
+                        .streamPrefix("requeue-")
+                        .attempts(1)
+                        .startBatches((events, delivery) -> {
+                            attempts.add(delivery.attempt());
+                            if (attempts.size() <= 5) {
+                                throw new GroupHandler.RequeueException();
+                            }
+                            seen.add(events.stream().map(GroupTesting::name).toList().toString());
+                        })) {
+            awaitAll("requeue");
+        }
+
+        assertThat(seen).containsExactly("[requeue-a@0, requeue-a@1, requeue-a@2]");
+        assertThat(attempts).hasSize(6).containsOnly(1);
     }
 
     @Test
