@@ -43,33 +43,6 @@ final class EventProgram {
     private final Set<Process> running = ConcurrentHashMap.newKeySet();
     private final Object outputLock = new Object();
 
-    /// The program has exited with another code than 0.
-    static final class FailedException extends Exception {
-        private static final long serialVersionUID = 1;
-
-        private final int exitCode;
-
-        FailedException(int exitCode, String error) {
-            super(
-                    "exit code " + exitCode + (error.isEmpty() ? "" : ": " + error),
-                    null,
-                    false,
-                    false);
-            this.exitCode = exitCode;
-        }
-
-        int exitCode() {
-            return exitCode;
-        }
-
-        /// The group stores this text, in which the name of the class would be noise.
-        @Override
-        @SuppressWarnings("OverrideThrowableToString")
-        public String toString() {
-            return String.valueOf(getMessage());
-        }
-    }
-
     /// @param signalled completes when this process is told to end
     EventProgram(
             List<String> command,
@@ -87,7 +60,7 @@ final class EventProgram {
     /// @throws UserError if it cannot be started
     /// @throws IOException if its output cannot be written
     void run(RecordedEvent event, Delivery delivery)
-            throws FailedException, IOException, InterruptedException {
+            throws EventFailedException, IOException, InterruptedException {
         Process process = start(event, delivery);
         running.add(process);
         try {
@@ -102,7 +75,10 @@ final class EventProgram {
                 signalled.copy().completeOnTimeout(false, 1, TimeUnit.SECONDS).join();
             }
             if (exitCode != 0) {
-                throw new FailedException(exitCode, reason);
+                throw new EventFailedException(
+                        "COMMAND_FAILED",
+                        "has ended with exit code " + exitCode,
+                        "exit code " + exitCode + (reason.isEmpty() ? "" : ": " + reason));
             }
         } catch (ExecutionException e) {
             throw new IOException("cannot read the errors of " + command.getFirst(), e);
