@@ -107,6 +107,7 @@
     <aircompressor.version>2.0.3</aircompressor.version>
     <awssdk.version>2.59.7</awssdk.version>
     <cloudevents.version>4.0.2</cloudevents.version>
+    <standardwebhooks.version>1.3.0</standardwebhooks.version>
     <slf4j.version>2.0.17</slf4j.version>
     <jmdns.version>3.6.3</jmdns.version>
     <json-schema-validator.version>2.0.8</json-schema-validator.version>

@@ -296,6 +296,13 @@
       <version>${cloudevents.version}</version>
       <scope>test</scope>
     </dependency>
+    <!-- Verifies the signatures of webhooks. -->
+    <dependency>
+      <groupId>com.standardwebhooks</groupId>
+      <artifactId>standardwebhooks</artifactId>
+      <version>${standardwebhooks.version}</version>
+      <scope>test</scope>
+    </dependency>
     <!-- The Java client of KurrentDB, and its protos. -->
     <dependency>
       <groupId>io.kurrent</groupId>

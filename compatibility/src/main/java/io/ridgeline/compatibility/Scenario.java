@@ -1,7 +1,10 @@
 package io.ridgeline.compatibility;
 
+import com.sun.net.httpserver.HttpServer;
 import io.ridgeline.client.RidgelineClient;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -64,6 +67,9 @@ final class Scenario {
             if (transcript.has("group create")) {
                 runGroups();
             }
+            if (transcript.has("group forward")) {
+                runWebhooks();
+            }
             if (transcript.has("projection list")) {
                 runProjections(cluster);
             }
@@ -78,6 +84,30 @@ final class Scenario {
         runStorage();
         if (transcript.has("user list")) {
             runUsers();
+        }
+    }
+
+    private void runWebhooks() throws IOException, InterruptedException {
+        HttpServer receiver =
+                HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
+        receiver.createContext(
+                "/",
+                exchange -> {
+                    try (exchange) {
+                        exchange.sendResponseHeaders(204, -1);
+                    }
+                });
+        receiver.start();
+        try {
+            transcript.set("receiver", "http://127.0.0.1:" + receiver.getAddress().getPort());
+            write("webhook.secret", "whsec_" + "A".repeat(32));
+            String[] timed = {".checkpointTime", ".lagEvents", ".catchUpSeconds", ".problem"};
+            step("group create hooks --stream order-1").ignoring(timed).run();
+            run(
+                    "group forward hooks --url {receiver} --secret-file {folder}/webhook.secret --count 1");
+            step("group delete hooks --yes").ignoring(timed).run();
+        } finally {
+            receiver.stop(0);
         }
     }
 

@@ -19,6 +19,7 @@ import picocli.CommandLine.Mixin;
         subcommands = {
             CreateCommand.class,
             ConsumeCommand.class,
+            ForwardCommand.class,
             ListCommand.class,
             ShowCommand.class,
             AwaitCommand.class,

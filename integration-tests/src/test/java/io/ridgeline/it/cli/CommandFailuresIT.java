@@ -59,6 +59,7 @@ class CommandFailuresIT {
                     entry("FIRST", "0"),
                     entry("SECOND", "1"),
                     entry("PARTITION:HISTORY:SEQUENCE", "0:0:99"),
+                    entry("URL", "http://127.0.0.1:1"),
                     entry("AGE", "30d"),
                     entry("FILE", "{}/schema.json"),
                     entry("FOLDER", "{}/backups"));
@@ -70,6 +71,7 @@ class CommandFailuresIT {
                     entry("diagnostics", "--output {}/diagnostics.zip"),
                     entry("group consume", "--count 0"),
                     entry("group create", "--stream silent"),
+                    entry("group forward", "--count 0"),
                     entry("group reset", "--to start"),
                     entry("group retry", "--all"),
                     entry("group skip", "--all"),
@@ -115,6 +117,7 @@ class CommandFailuresIT {
     @BeforeAll
     void createInputs() throws IOException {
         Files.writeString(folder.resolve("schema.json"), "{}");
+        Files.writeString(folder.resolve("secret"), "whsec_" + "A".repeat(32));
         Files.writeString(
                 folder.resolve("events.jsonl"), "{\"stream\":\"a\",\"type\":\"T\",\"data\":1}");
         for (String command : List.of("import", "backup create")) {
@@ -138,7 +141,10 @@ class CommandFailuresIT {
             if (argument instanceof OptionSpec option) {
                 line.add(option.longestName());
             }
-            line.add(VALUES.get(argument.paramLabel()));
+            line.add(
+                    line.getLast().equals("--secret-file")
+                            ? "{}/secret"
+                            : VALUES.get(argument.paramLabel()));
         }
         if (MORE.containsKey(words)) {
             line.addAll(List.of(MORE.get(words).split(" ", -1)));

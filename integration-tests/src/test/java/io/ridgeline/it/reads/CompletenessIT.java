@@ -73,6 +73,7 @@ class CompletenessIT {
                     "group consume",
                     "group create",
                     "group delete",
+                    "group forward",
                     "group list",
                     "group parked",
                     "group pause",
