@@ -692,6 +692,7 @@
         <skipCaches>${skipITs}</skipCaches>
       </properties>
       <modules>
+        <module>connectors/kafka</module>
         <module>dist</module>
       </modules>
     </profile>
@@ -707,6 +708,7 @@
         <skipCaches>${skipITs}</skipCaches>
       </properties>
       <modules>
+        <module>connectors/kafka</module>
         <module>dist</module>
       </modules>
     </profile>

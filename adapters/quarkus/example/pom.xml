@@ -105,11 +105,12 @@
   </build>
 
   <profiles>
+    <!-- With -Dnative, a build with -am would also compile the server and the CLI. -->
     <profile>
-      <id>native</id>
+      <id>native-example</id>
       <activation>
         <property>
-          <name>native</name>
+          <name>native-example</name>
         </property>
       </activation>
       <properties>

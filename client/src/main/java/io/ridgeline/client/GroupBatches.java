@@ -21,7 +21,8 @@ final class GroupBatches {
     /// Handovers and callers of `await` wait for whole batches, so these should be short.
     private static final long WANTED_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    /// The rest of a batch that takes longer is given back.
+    /// The rest of a batch that takes longer is given back, unless the size is fixed: the next
+    /// batch would then fail as slowly as this one.
     private static final long LONG_NANOS = 5 * WANTED_NANOS;
 
     private static final int GROWTH = 8;
@@ -178,7 +179,9 @@ final class GroupBatches {
                 handled < events.size()
                         && failure == null
                         && goesOn.getAsBoolean()
-                        && (handled == first || System.nanoTime() - began < LONG_NANOS); ) {
+                        && (handled == first
+                                || !adaptsSize
+                                || System.nanoTime() - began < LONG_NANOS); ) {
             try {
                 handler.handle(
                         batch,

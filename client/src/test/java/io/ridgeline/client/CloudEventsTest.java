@@ -59,6 +59,7 @@ class CloudEventsTest {
             strings = {
                 "specversion",
                 "[\"specversion\"]",
+                "{\"specversion\":1,\"id\":1,\"source\":1,\"type\":\"\\u0024erasure\"}",
                 "{\"specversion\":\"1.0\"}",
                 "{\"specversion\":1,\"id\":1,\"source\":1,\"type\":1,\"id\":2}",
                 "{\"specversion\":1,\"id\":1,\"source\":1,\"type\":1,\"\\ud800\":2}"

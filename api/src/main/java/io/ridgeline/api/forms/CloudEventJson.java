@@ -101,7 +101,10 @@ public record CloudEventJson(
                 parser.skipChildren();
                 parser.finishToken();
                 String value = text.substring(from, (int) parser.currentLocation().getCharOffset());
-                if (attributes.put(name, value) != null
+                // A writer must not be able to forge the notice of an erasure.
+                boolean isReserved = name.equals("type") && parser.getText().startsWith("$");
+                if (isReserved
+                        || attributes.put(name, value) != null
                         || attributes.size() > ATTRIBUTES_MAX
                         || !StandardCharsets.UTF_8.newEncoder().canEncode(name)) {
                     return Map.of();

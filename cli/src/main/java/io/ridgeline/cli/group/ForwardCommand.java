@@ -126,20 +126,13 @@ final class ForwardCommand extends MemberCommand {
             case UNREACHABLE -> {
                 // A batch may be too large or too slow for a receiver that is up.
                 if (events.size() > 1) {
-                    throw failure(answer);
+                    throw failure(events, answer);
                 }
                 throw pause(to, answer);
             }
             case REJECTED -> {
                 backoff.reset();
-                if (events.size() > 1) {
-                    terminal()
-                            .warn(
-                                    "BATCH_FAILED",
-                                    "a batch of %d events has failed, and is sent event by event: %s"
-                                            .formatted(events.size(), answer.text()));
-                }
-                throw failure(answer);
+                throw failure(events, answer);
             }
             case GONE ->
                     throw new UserError(
@@ -161,7 +154,14 @@ final class ForwardCommand extends MemberCommand {
         return new RequeueException();
     }
 
-    private static EventFailedException failure(Answer answer) {
+    private EventFailedException failure(List<RecordedEvent> events, Answer answer) {
+        if (events.size() > 1) {
+            terminal()
+                    .warn(
+                            "BATCH_FAILED",
+                            "a batch of %d events has failed, and is sent event by event: %s"
+                                    .formatted(events.size(), answer.text()));
+        }
         return new EventFailedException(
                 "WEBHOOK_FAILED", "has failed: " + answer.text(), answer.text());
     }

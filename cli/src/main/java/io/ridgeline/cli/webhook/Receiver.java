@@ -11,6 +11,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.ByteBuffer;
 import java.nio.channels.UnresolvedAddressException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
@@ -26,8 +27,10 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Flow;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.TrustManagerFactory;
@@ -62,7 +65,6 @@ public final class Receiver {
                         // Some servers fail on the upgrade to HTTP/2.
                         .version(HttpClient.Version.HTTP_1_1)
                         .followRedirects(HttpClient.Redirect.NEVER)
-                        // Expires first, so that a missing connection never counts as an attempt.
                         .connectTimeout(timeout.dividedBy(2));
         http = (authority == null ? builder : builder.sslContext(trusting(authority))).build();
     }
@@ -97,9 +99,13 @@ public final class Receiver {
         CompletableFuture<HttpResponse.ResponseInfo> head = new CompletableFuture<>();
         ByteArrayOutputStream body = new ByteArrayOutputStream();
         CountDownLatch hasBody = new CountDownLatch(1);
+        WatchedBody sent =
+                new WatchedBody(
+                        HttpRequest.BodyPublishers.ofByteArray(message.body()),
+                        new AtomicBoolean());
         CompletableFuture<HttpResponse<Void>> exchange =
                 http.sendAsync(
-                        request(message),
+                        request(message, sent),
                         info -> {
                             head.complete(info);
                             return HttpResponse.BodySubscribers.ofByteArrayConsumer(part -> {
@@ -122,12 +128,20 @@ public final class Receiver {
             var _ = hasBody.await(BODY_MILLIS_MAX, TimeUnit.MILLISECONDS);
             return answer(info, body.toString(StandardCharsets.UTF_8));
         } catch (TimeoutException _) {
+            if (!sent.hasBegun().get()) {
+                // The timeout for connecting does not cover the lookup of the name.
+                return new Answer(Kind.UNREACHABLE, "the attempt to connect has timed out", null);
+            }
             // The receiver may hang on this event, and would then hold up all others for ever.
             return new Answer(
                     Kind.REJECTED,
                     "no answer within %d ms (--request-timeout)".formatted(timeout.toMillis()),
                     null);
         } catch (ExecutionException e) {
+            // The JDK refuses a 204 that announces a body, and tells only by this text.
+            if (String.valueOf(e.getMessage()).contains("with 204 response")) {
+                return new Answer(Kind.ACCEPTED, "status 204", null);
+            }
             return new Answer(
                     Kind.UNREACHABLE, explain(Objects.requireNonNullElse(e.getCause(), e)), null);
         } finally {
@@ -136,8 +150,23 @@ public final class Receiver {
         }
     }
 
+    /// Notes whether a connection was ready to take the body.
+    private record WatchedBody(HttpRequest.BodyPublisher bytes, AtomicBoolean hasBegun)
+            implements HttpRequest.BodyPublisher {
+        @Override
+        public long contentLength() {
+            return bytes.contentLength();
+        }
+
+        @Override
+        public void subscribe(Flow.Subscriber<? super ByteBuffer> subscriber) {
+            hasBegun.set(true);
+            bytes.subscribe(subscriber);
+        }
+    }
+
     /// No header contains text of an event.
-    private HttpRequest request(WebhookMessage message) {
+    private HttpRequest request(WebhookMessage message, HttpRequest.BodyPublisher body) {
         long now = Instant.now().getEpochSecond();
         HttpRequest.Builder request =
                 HttpRequest.newBuilder(url.uri())
@@ -148,7 +177,7 @@ public final class Receiver {
                         .header(
                                 "webhook-signature",
                                 secrets.sign(message.id(), now, message.body()))
-                        .POST(HttpRequest.BodyPublishers.ofByteArray(message.body()));
+                        .POST(body);
         url.login().ifPresent(login -> request.header("Authorization", "Basic " + login));
         return request.build();
     }

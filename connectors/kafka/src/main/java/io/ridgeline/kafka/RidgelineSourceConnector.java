@@ -12,7 +12,6 @@ import org.apache.kafka.connect.connector.Task;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.source.ExactlyOnceSupport;
 import org.apache.kafka.connect.source.SourceConnector;
-import org.jspecify.annotations.Nullable;
 
 /// Publishes events to Kafka. It has one task whatever `tasks.max` is, since one reader keeps the
 /// order. `docs/kafka.md` describes its settings and records.
@@ -73,10 +72,10 @@ public final class RidgelineSourceConnector extends SourceConnector {
         return ExactlyOnceSupport.SUPPORTED;
     }
 
-    /// Refuses an offset that the task could not start from.
+    /// Refuses an offset that the task could not start from. Connect passes null to delete one.
     @Override
     public boolean alterOffsets(
-            Map<String, String> given, Map<Map<String, ?>, @Nullable Map<String, ?>> offsets) {
+            Map<String, String> given, Map<Map<String, ?>, Map<String, ?>> offsets) {
         offsets.forEach((partition, offset) -> {
             if (offset != null && !Offset.PARTITION.equals(partition)) {
                 throw new ConnectException(

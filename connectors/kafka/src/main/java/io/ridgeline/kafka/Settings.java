@@ -19,7 +19,6 @@ import java.util.Map;
 import java.util.Objects;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.Range;
-import org.apache.kafka.common.config.ConfigDef.Type;
 import org.apache.kafka.common.config.ConfigDef.ValidString;
 import org.apache.kafka.common.config.ConfigValue;
 import org.apache.kafka.common.config.types.Password;
@@ -63,109 +62,114 @@ final class Settings {
         return new ConfigDef()
                 .define(
                         SERVERS,
-                        Type.STRING,
+                        ConfigDef.Type.STRING,
                         NO_DEFAULT_VALUE,
                         new ConfigDef.NonEmptyString(),
                         HIGH,
                         "HOST:PORT of some nodes, separated by commas.")
                 .define(
                         TOKEN,
-                        Type.PASSWORD,
+                        ConfigDef.Type.PASSWORD,
                         null,
                         HIGH,
                         "The login of a user with the role reader.")
                 .define(
                         TLS,
-                        Type.BOOLEAN,
+                        ConfigDef.Type.BOOLEAN,
                         false,
                         MEDIUM,
                         "Whether to encrypt connections. Each of the files implies it.")
                 .define(
                         TLS_CA,
-                        Type.STRING,
+                        ConfigDef.Type.STRING,
                         "",
                         MEDIUM,
                         "A PEM file with the certificate of a private authority.")
                 .define(
                         TLS_CERTIFICATE,
-                        Type.STRING,
+                        ConfigDef.Type.STRING,
                         "",
                         LOW,
                         "A PEM file with a client certificate.")
                 .define(
                         TLS_KEY,
-                        Type.STRING,
+                        ConfigDef.Type.STRING,
                         "",
                         LOW,
                         "A PEM file with its private key, unless the certificate's file has it.")
                 .define(
                         GROUP,
-                        Type.STRING,
+                        ConfigDef.Type.STRING,
                         "",
                         MEDIUM,
                         "The group that holds back retention and shows the lag. Default: kafka- and the connector's name.")
                 .define(
                         STREAM_PREFIXES,
-                        Type.LIST,
+                        ConfigDef.Type.LIST,
                         "",
                         MEDIUM,
                         "Only streams with one of these prefixes.")
-                .define(TYPES, Type.LIST, "", MEDIUM, "Only events with one of these types.")
+                .define(
+                        TYPES,
+                        ConfigDef.Type.LIST,
+                        "",
+                        MEDIUM,
+                        "Only events with one of these types.")
                 .define(
                         TAGS,
-                        Type.LIST,
+                        ConfigDef.Type.LIST,
                         "",
                         LOW,
                         "Only events with all of these tags, as KEY=VALUE.")
                 .define(
                         START,
-                        Type.STRING,
+                        ConfigDef.Type.STRING,
                         "start",
                         MEDIUM,
                         "The place at which a connector without an offset begins: start, end, or a time such as 2027-01-01T12:00:00Z.")
                 .define(
                         ON_TRIMMED,
-                        Type.STRING,
+                        ConfigDef.Type.STRING,
                         "fail",
                         ValidString.in("fail", "skip"),
                         MEDIUM,
                         "The treatment of an event that was trimmed before it reached Kafka: fail or skip.")
                 .define(
                         TOPIC,
-                        Type.STRING,
+                        ConfigDef.Type.STRING,
                         NO_DEFAULT_VALUE,
                         new ConfigDef.NonEmptyString(),
                         HIGH,
                         "The topic. After a fixed beginning, it may contain {category} and {type}.")
                 .define(
                         FORMAT,
-                        Type.STRING,
+                        ConfigDef.Type.STRING,
                         "data",
                         ValidString.in("data", "cloudevents"),
                         HIGH,
                         "The value of a record: data for the event's data, or cloudevents.")
                 .define(
                         RECORD_BYTES_MAX,
-                        Type.INT,
+                        ConfigDef.Type.INT,
                         RECORD_BYTES_DEFAULT,
                         Range.atLeast(1_024),
                         LOW,
                         "The size of the largest record that the producer and the topics accept.")
                 .define(
                         ERASURE_TOPIC,
-                        Type.STRING,
+                        ConfigDef.Type.STRING,
                         "",
                         MEDIUM,
                         "The topic for notices of erasures. Default: none are sent.")
                 .define(
                         HEARTBEAT_TOPIC,
-                        Type.STRING,
+                        ConfigDef.Type.STRING,
                         "",
                         LOW,
                         "The topic for records that move the offset while no event matches. Default: none are sent.")
                 .define(
                         HEARTBEAT_INTERVAL,
-                        Type.LONG,
+                        ConfigDef.Type.LONG,
                         60_000,
                         Range.between(100, 86_400_000),
                         LOW,

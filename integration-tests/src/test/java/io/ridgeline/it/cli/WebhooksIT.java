@@ -376,17 +376,47 @@ class WebhooksIT {
 
     @Test
     void aBatchThatBreaksTheConnectionIsSentEventByEvent() throws IOException {
-        append("large-a", "large-a", "large-a");
+        client.append("large-a")
+                .event("Happened", "{}")
+                .event("Happened", "{}")
+                .event("Happened", "{}")
+                .send();
         group("large").attempts(1).create();
-        receive((request, exchange) -> {
-            if (names(request).size() == 1) {
-                reply(exchange, 204, "");
-            }
-        });
+        WebhookReceiver receiver =
+                receive((request, exchange) -> {
+                    if (names(request).size() == 1) {
+                        reply(exchange, 204, "");
+                    } else {
+                        // A slow failure must not make the member give the rest back.
+                        Thread.sleep(600);
+                    }
+                });
 
-        forward("large --batch 3 --count 3");
+        Outcome outcome = forward("large --batch 3 --count 3");
 
+        List<List<String>> requests = receiver.requests().stream().map(WebhooksIT::names).toList();
+        assertThat(requests).filteredOn(each -> each.size() > 1).hasSize(1);
+        assertThat(requests)
+                .filteredOn(each -> each.size() == 1)
+                .flatMap(each -> each)
+                .containsExactly("large-a@0", "large-a@1", "large-a@2");
+        assertThat(outcome.err()).contains("is sent event by event");
         assertNothingHasFailed("large");
+    }
+
+    @Test
+    void aStatus204ThatAnnouncesABodyAcknowledges() throws IOException {
+        append("sloppy-a");
+        group("sloppy").create();
+        WebhookReceiver receiver =
+                receive((_, exchange) -> {
+                    exchange.getResponseHeaders().add("Transfer-Encoding", "chunked");
+                    reply(exchange, 204, "");
+                });
+
+        forward("sloppy --count 1");
+
+        assertThat(receiver.requests()).hasSize(1);
     }
 
     @Test
