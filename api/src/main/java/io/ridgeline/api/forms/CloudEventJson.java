@@ -102,8 +102,9 @@ public record CloudEventJson(
                 parser.finishToken();
                 String value = text.substring(from, (int) parser.currentLocation().getCharOffset());
                 // A writer must not be able to forge the notice of an erasure.
-                boolean isReserved = name.equals("type") && parser.getText().startsWith("$");
-                if (isReserved
+                boolean isForged =
+                        name.equals("type") && parser.getText().equals(ReservedNames.NOTICE_TYPE);
+                if (isForged
                         || attributes.put(name, value) != null
                         || attributes.size() > ATTRIBUTES_MAX
                         || !StandardCharsets.UTF_8.newEncoder().canEncode(name)) {

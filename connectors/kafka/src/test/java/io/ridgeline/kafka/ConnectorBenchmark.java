@@ -26,7 +26,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 
 /// Compares the connector with a plain transactional producer of the same records. Only
-/// `benchmarks/run --connect` runs it.
+/// `benchmarks/run --connect` runs it, and gives the producer the same heap as the worker.
 class ConnectorBenchmark {
     private static final int EVENTS = 1_000_000;
     private static final int STREAMS = 1_000;
@@ -38,7 +38,7 @@ class ConnectorBenchmark {
     @Test
     void compare() throws Exception {
         try (LocalRidgeline node = LocalRidgeline.builder().start();
-                KafkaProcesses kafka = new KafkaProcesses("benchmark", true);
+                KafkaProcesses kafka = new KafkaProcesses("benchmark", true, "-Xms1g", "-Xmx1g");
                 Admin admin = Admin.create(Map.of("bootstrap.servers", kafka.servers()))) {
             load(node.servers());
             List<Double> connector = new ArrayList<>();
@@ -52,6 +52,16 @@ class ConnectorBenchmark {
                     kafka.create(
                             Connectors.settings(
                                     copied, node.servers(), Settings.STREAM_PREFIXES, ""));
+                    if (turn == 0) {
+                        for (int records : List.of(100_000, 300_000, 500_000, 700_000)) {
+                            awaitCommitted(admin, copied, records);
+                            System.out.printf(
+                                    Locale.ROOT,
+                                    "live heap of the worker after %,d records: %d MiB%n",
+                                    records,
+                                    kafka.workerLiveBytes() >> 20);
+                        }
+                    }
                     connector.add(committedRate(admin, copied));
                     kafka.change("DELETE", "/connectors/" + copied, "");
                     topic.readUntil(() -> topic.records.size() >= TRANSACTION_RECORDS);
@@ -71,7 +81,7 @@ class ConnectorBenchmark {
             }
             System.out.printf(
                     Locale.ROOT,
-                    "| connector, in a heap of 256 MiB | producer | ratio |%n| %,.0f/s | %,.0f/s | %.2f |%n",
+                    "| connector | producer | ratio |%n| %,.0f/s | %,.0f/s | %.2f |%n",
                     median(connector),
                     median(producer),
                     median(connector) / median(producer));
@@ -131,6 +141,8 @@ class ConnectorBenchmark {
     private static long awaitCommitted(Admin admin, String topic, long records) {
         return await().atMost(KafkaProcesses.PATIENCE)
                 .pollInterval(Duration.ofMillis(50))
+                // The broker may not know a new topic yet.
+                .ignoreException(ExecutionException.class)
                 .until(() -> committed(admin, topic), count -> count >= records);
     }
 

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.google.gson.Gson;
 import com.google.gson.JsonObject;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -14,12 +15,14 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
@@ -126,12 +129,12 @@ final class KafkaProcesses implements AutoCloseable {
     private Process java(String name, String... arguments) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(options);
         command.addAll(
                 List.of(
                         "-XX:+UseSerialGC",
                         "-XX:+ExitOnOutOfMemoryError",
                         name.equals("worker") ? "-Xmx256m" : "-Xmx512m"));
+        command.addAll(options);
         command.addAll(List.of("-cp", Path.of("target/kafka").toAbsolutePath() + "/*"));
         command.addAll(List.of(arguments));
         try {
@@ -178,6 +181,17 @@ final class KafkaProcesses implements AutoCloseable {
                 .ignoreException(UncheckedIOException.class)
                 .failFast("the worker has ended; see " + folder, () -> !started.isAlive())
                 .until(() -> call("GET", "/health", "").statusCode() == 200);
+    }
+
+    /// {@return the size of the worker's objects after a garbage collection}
+    long workerLiveBytes() throws IOException {
+        String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
+        String pid = Long.toString(Objects.requireNonNull(worker).pid());
+        try (InputStream out =
+                new ProcessBuilder(jcmd, pid, "GC.class_histogram").start().getInputStream()) {
+            String histogram = new String(out.readAllBytes(), StandardCharsets.UTF_8).strip();
+            return Long.parseLong(histogram.substring(histogram.lastIndexOf(' ') + 1));
+        }
     }
 
     void killBroker() {
