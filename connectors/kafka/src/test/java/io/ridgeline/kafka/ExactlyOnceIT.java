@@ -38,7 +38,7 @@ class ExactlyOnceIT {
     ExactlyOnceIT() throws IOException {}
 
     @AfterAll
-    void stop() {
+    void stop() throws IOException {
         kafka.close();
         store.close();
     }

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
+import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
 /// A broker and a distributed worker of Kafka, as processes. The worker has the connector only in
@@ -261,9 +262,11 @@ final class KafkaProcesses implements AutoCloseable {
         killBroker();
     }
 
+    /// Keeps the logs, but not the topics, which can take gigabytes.
     @Override
-    public void close() {
+    public void close() throws IOException {
         killBoth();
+        Utils.delete(folder.resolve("data").toFile());
         http.close();
         Runtime.getRuntime().removeShutdownHook(killer);
     }
