@@ -4,8 +4,8 @@ import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.cli.command.DurationConverter;
 import io.ridgeline.cli.output.UserError;
 import io.ridgeline.cli.webhook.Answer;
-import io.ridgeline.cli.webhook.Backoff;
 import io.ridgeline.cli.webhook.Receiver;
+import io.ridgeline.cli.webhook.ReceiverBackoff;
 import io.ridgeline.cli.webhook.ReceiverUrl;
 import io.ridgeline.cli.webhook.SigningSecrets;
 import io.ridgeline.cli.webhook.WebhookMessage;
@@ -73,7 +73,7 @@ final class ForwardCommand extends MemberCommand {
             description = "Trust only a receiver with a certificate of this authority, in PEM.")
     @Nullable Path authority;
 
-    private final Backoff backoff = new Backoff(System::nanoTime);
+    private final ReceiverBackoff backoff = new ReceiverBackoff(System::nanoTime);
     private @Nullable Receiver receiver;
 
     @Override

@@ -81,7 +81,7 @@ abstract class MemberCommand extends GroupSubcommand {
         within("--concurrency", concurrency, 256);
         prepare();
         try (RidgelineClient client = connect()) {
-            // A member would wait for a node for ever, and hide a wrong address.
+            // Report a wrong address here, since a member retries its connection without end.
             GroupStatus status = client.groups().status(name);
             if (status.state() == GroupStatus.State.PAUSED
                     || status.state() == GroupStatus.State.STOPPED) {

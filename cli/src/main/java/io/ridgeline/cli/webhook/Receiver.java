@@ -132,7 +132,7 @@ public final class Receiver {
                 // The timeout for connecting does not cover the lookup of the name.
                 return new Answer(Kind.UNREACHABLE, "the attempt to connect has timed out", null);
             }
-            // The receiver may hang on this event, and would then hold up all others for ever.
+            // Count an attempt, so that an event on which the receiver hangs gets parked.
             return new Answer(
                     Kind.REJECTED,
                     "no answer within %d ms (--request-timeout)".formatted(timeout.toMillis()),

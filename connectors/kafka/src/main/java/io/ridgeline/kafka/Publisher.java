@@ -1,5 +1,6 @@
 package io.ridgeline.kafka;
 
+import io.ridgeline.api.forms.ReservedNames;
 import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RidgelineException;
@@ -11,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Decides which events become records, and gives each record its offset. For one thread.
 final class Publisher {
-    private final Records records;
+    private final RecordConverter records;
     private final long heartbeatNanos;
 
     /// The ordinal of the last event that was sent, or passed by an operator.
@@ -29,7 +30,7 @@ final class Publisher {
 
     /// @param start Connect's offset; null before the first record
     Publisher(Settings settings, @Nullable Offset start, long nowNanos) {
-        records = new Records(settings);
+        records = new RecordConverter(settings);
         heartbeatNanos = settings.heartbeatInterval().toNanos();
         ordinal = start == null ? -1 : start.ordinal();
         beatAtNanos = nowNanos;
@@ -100,7 +101,8 @@ final class Publisher {
         return event.ordinal() > ordinal
                 && (event.isErasureNotice()
                         || event.isTrimmed()
-                        || !(type.startsWith("$") || event.stream().startsWith("$")));
+                        || !(type.startsWith(ReservedNames.PREFIX)
+                                || event.stream().startsWith(ReservedNames.PREFIX)));
     }
 
     private SourceRecord recordOf(RecordedEvent event, Offset offset) {

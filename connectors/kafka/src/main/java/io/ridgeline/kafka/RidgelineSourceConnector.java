@@ -13,7 +13,7 @@ import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.source.ExactlyOnceSupport;
 import org.apache.kafka.connect.source.SourceConnector;
 
-/// Publishes events to Kafka. It has one task whatever `tasks.max` is, since one reader keeps the
+/// Publishes events to Kafka. It ignores `tasks.max` and runs one task, since one reader keeps the
 /// order. `docs/kafka.md` describes its settings and records.
 public final class RidgelineSourceConnector extends SourceConnector {
     private static final Duration VALIDATION_TIMEOUT = Duration.ofSeconds(5);
@@ -41,14 +41,14 @@ public final class RidgelineSourceConnector extends SourceConnector {
     /// Checks each setting, and then asks the cluster whether it accepts the login and the group.
     @Override
     public Config validate(Map<String, String> given) {
-        Problems problems = SettingsCheck.of(given);
+        ValidationErrors problems = SettingsCheck.of(given);
         if (problems.isEmpty()) {
             checkCluster(new Settings(given), problems);
         }
         return problems.toConfig();
     }
 
-    private static void checkCluster(Settings settings, Problems problems) {
+    private static void checkCluster(Settings settings, ValidationErrors problems) {
         try (RidgelineClient client =
                 settings.client()
                         .timeout(VALIDATION_TIMEOUT)

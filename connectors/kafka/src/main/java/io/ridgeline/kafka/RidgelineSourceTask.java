@@ -16,7 +16,7 @@ public final class RidgelineSourceTask extends SourceTask {
     private static final Duration POLL_TIMEOUT = Duration.ofMillis(200);
 
     private final BatchQueue queue = new BatchQueue();
-    private volatile @Nullable Reader reader;
+    private volatile @Nullable SubscriptionThread reader;
     private @Nullable Publisher publisher;
 
     /// Called by Kafka Connect.
@@ -30,14 +30,14 @@ public final class RidgelineSourceTask extends SourceTask {
     @Override
     public void start(Map<String, String> given) {
         // A worker may lack the files that another one had when it validated the settings.
-        Problems problems = SettingsCheck.of(given);
+        ValidationErrors problems = SettingsCheck.of(given);
         if (!problems.isEmpty()) {
             throw new ConnectException(problems.toString());
         }
         Settings settings = new Settings(given);
         Offset stored = Offset.stored(context.offsetStorageReader());
         publisher = new Publisher(settings, stored, System.nanoTime());
-        reader = new Reader(settings, stored, context.offsetStorageReader(), queue);
+        reader = new SubscriptionThread(settings, stored, context.offsetStorageReader(), queue);
         reader.start();
     }
 
@@ -56,7 +56,7 @@ public final class RidgelineSourceTask extends SourceTask {
 
     @Override
     public void commit() {
-        Reader started = reader;
+        SubscriptionThread started = reader;
         if (started != null) {
             started.onCommitted();
         }

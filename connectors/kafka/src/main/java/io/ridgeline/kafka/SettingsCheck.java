@@ -14,9 +14,9 @@ import java.util.TreeSet;
 final class SettingsCheck {
     private SettingsCheck() {}
 
-    static Problems of(Map<String, String> given) {
+    static ValidationErrors of(Map<String, String> given) {
         Settings settings = new Settings(given);
-        Problems problems = new Problems(settings.parsed());
+        ValidationErrors problems = new ValidationErrors(settings.parsed());
         Set<String> known = Settings.definition().names();
         new TreeSet<>(given.keySet())
                 .stream()
@@ -29,7 +29,7 @@ final class SettingsCheck {
         return problems;
     }
 
-    private static void checkConnection(Settings settings, Problems problems) {
+    private static void checkConnection(Settings settings, ValidationErrors problems) {
         problems.check(
                 Settings.SERVERS,
                 () -> RidgelineClient.builder().servers(settings.text(Settings.SERVERS)));
@@ -51,7 +51,7 @@ final class SettingsCheck {
                                 null));
     }
 
-    private static void checkEvents(Settings settings, Problems problems) {
+    private static void checkEvents(Settings settings, ValidationErrors problems) {
         problems.check(Settings.GROUP, settings::group);
         problems.check(
                 Settings.START,
@@ -73,7 +73,7 @@ final class SettingsCheck {
                                         + "=skip"));
     }
 
-    private static void checkTopics(Settings settings, Problems problems) {
+    private static void checkTopics(Settings settings, ValidationErrors problems) {
         problems.check(Settings.TOPIC, () -> new TopicTemplate(settings.text(Settings.TOPIC)));
         for (String key : List.of(Settings.ERASURE_TOPIC, Settings.HEARTBEAT_TOPIC)) {
             if (!settings.text(key).isEmpty()) {
@@ -83,7 +83,7 @@ final class SettingsCheck {
     }
 
     /// Checks the settings of Connect itself that would change or drop records without an error.
-    private static void checkWorker(Map<String, String> given, Problems problems) {
+    private static void checkWorker(Map<String, String> given, ValidationErrors problems) {
         requireConverter(given, "key.converter", "storage.StringConverter", problems);
         requireConverter(given, "value.converter", "converters.ByteArrayConverter", problems);
         refuse(
@@ -102,14 +102,18 @@ final class SettingsCheck {
     }
 
     private static void refuse(
-            Map<String, String> given, String key, String value, String reason, Problems problems) {
+            Map<String, String> given,
+            String key,
+            String value,
+            String reason,
+            ValidationErrors problems) {
         if (String.valueOf(given.get(key)).strip().equalsIgnoreCase(value)) {
             problems.add(key, "'" + value + "' " + reason);
         }
     }
 
     private static void requireConverter(
-            Map<String, String> given, String key, String usual, Problems problems) {
+            Map<String, String> given, String key, String usual, ValidationErrors problems) {
         if (given.get(key) == null) {
             problems.add(
                     key,

@@ -46,10 +46,14 @@ public final class TrimmedEvents {
         Events content = event.content();
         return content.type().equals(HiddenEvents.PLACEHOLDER_TYPE)
                 && content.metadataLength() == 0
-                && SystemNames.isClientStream(content.stream())
-                && !SystemNames.isSystemEvent(HiddenEvents.originalType(content))
+                && wasClientEvent(content)
                 && deleted.matches(content)
                 && !isSkipped(event, lanes);
+    }
+
+    private static boolean wasClientEvent(Events placeholder) {
+        return SystemNames.isClientStream(placeholder.stream())
+                && !SystemNames.isSystemEvent(HiddenEvents.originalType(placeholder));
     }
 
     private static boolean isSkipped(StoredEvent event, List<ScanLane> lanes) {
@@ -68,9 +72,7 @@ public final class TrimmedEvents {
         Events content = event.content();
         // The scan also has the placeholders of the trimmed records that no subscriber gets.
         boolean isOfSystem =
-                content.type().equals(HiddenEvents.PLACEHOLDER_TYPE)
-                        && (!SystemNames.isClientStream(content.stream())
-                                || SystemNames.isSystemEvent(HiddenEvents.originalType(content)));
+                content.type().equals(HiddenEvents.PLACEHOLDER_TYPE) && !wasClientEvent(content);
         return !isOfSystem && filter.matches(content) ? event : null;
     }
 

@@ -1,13 +1,12 @@
 package io.ridgeline.kafka;
 
+import io.ridgeline.api.forms.ErrorKinds;
 import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.RidgelineException;
 import io.ridgeline.client.Subscription;
 import io.ridgeline.client.SubscriptionBuilder;
 import java.time.Instant;
-import java.util.EnumSet;
-import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Semaphore;
 import org.apache.kafka.connect.errors.ConnectException;
@@ -20,22 +19,9 @@ import org.slf4j.LoggerFactory;
 /// the group until it is closed.
 ///
 /// Connect never restarts a failed task by itself, so an outage of Ridgeline only makes it wait.
-final class Reader implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(Reader.class);
+final class SubscriptionThread implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(SubscriptionThread.class);
     private static final long PAUSE_MILLIS = 1_000;
-
-    private static final Set<ErrorCode> OUTAGES =
-            EnumSet.of(
-                    ErrorCode.UNAVAILABLE,
-                    ErrorCode.NOT_READY,
-                    ErrorCode.NOT_COORDINATOR,
-                    ErrorCode.NOT_REPLICA,
-                    ErrorCode.QUORUM_UNAVAILABLE,
-                    ErrorCode.OVERLOADED,
-                    ErrorCode.STORAGE_FULL,
-                    ErrorCode.CIRCUIT_OPEN,
-                    ErrorCode.TIMEOUT,
-                    ErrorCode.INDETERMINATE);
 
     private final Settings settings;
     private final RidgelineClient client;
@@ -50,7 +36,7 @@ final class Reader implements AutoCloseable {
     private @Nullable Object loggedFailure;
 
     /// @param start Connect's offset; null before the first record
-    Reader(
+    SubscriptionThread(
             Settings settings,
             @Nullable Offset start,
             OffsetStorageReader offsets,
@@ -84,13 +70,17 @@ final class Reader implements AutoCloseable {
                 loggedFailure = null;
                 return place;
             } catch (RidgelineException e) {
-                if (isClosed || !OUTAGES.contains(e.code())) {
+                if (isClosed || !isOutage(e.code())) {
                     throw e;
                 }
                 warn("waiting for Ridgeline", e);
                 Thread.sleep(PAUSE_MILLIS);
             }
         }
+    }
+
+    private static boolean isOutage(ErrorCode code) {
+        return ErrorKinds.isTemporary(code.name()) || code == ErrorCode.STORAGE_FULL;
     }
 
     private Subscription subscribe(@Nullable Offset place) {

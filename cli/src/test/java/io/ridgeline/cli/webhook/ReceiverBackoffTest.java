@@ -8,9 +8,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class BackoffTest {
+class ReceiverBackoffTest {
     private long nowNanos = Long.MAX_VALUE - 1_000;
-    private final Backoff backoff = new Backoff(() -> nowNanos);
+    private final ReceiverBackoff backoff = new ReceiverBackoff(() -> nowNanos);
 
     private long remainingMillis() {
         return backoff.remainingNanos() / 1_000_000;

@@ -21,7 +21,7 @@ import org.apache.kafka.connect.source.SourceRecord;
 ///
 /// A record has no timestamp, so the producer gives it the present time. With the event's time,
 /// Kafka's retention would delete old events as soon as they arrive.
-final class Records {
+final class RecordConverter {
     /// The most that a batch with one record adds to its key, value and headers.
     private static final int RECORD_OVERHEAD_BYTES = 92;
 
@@ -35,7 +35,7 @@ final class Records {
     private final boolean sendsCloudEvents;
     private final int bytesMax;
 
-    Records(Settings settings) {
+    RecordConverter(Settings settings) {
         topics = new TopicTemplate(settings.text(Settings.TOPIC));
         erasureTopic = settings.text(Settings.ERASURE_TOPIC);
         heartbeatTopic = settings.text(Settings.HEARTBEAT_TOPIC);
@@ -50,7 +50,7 @@ final class Records {
         String stream = event.stream();
         String type = event.type();
         boolean isNotice = type.equals(ReservedNames.NOTICE_TYPE);
-        String key = isNotice ? stream.substring(stream.indexOf('/') + 1) : stream;
+        String key = isNotice ? stream.substring(ReservedNames.NOTICE_PREFIX.length()) : stream;
         byte[] value = sendsCloudEvents ? CloudEvents.toJson(event) : bytes(event.data());
         Headers headers = headers(event, type);
         requireFits(key, value, headers);

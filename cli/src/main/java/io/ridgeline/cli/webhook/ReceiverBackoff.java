@@ -7,7 +7,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// The pause of all requests while a receiver is unavailable. Thread-safe.
-public final class Backoff {
+public final class ReceiverBackoff {
     private static final long FIRST_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long LONGEST_NANOS = TimeUnit.SECONDS.toNanos(30);
     private static final long RETRY_AFTER_NANOS_MAX = TimeUnit.MINUTES.toNanos(15);
@@ -23,7 +23,7 @@ public final class Backoff {
     private boolean hasWarned;
 
     /// @param clock monotonic, in nanoseconds
-    public Backoff(LongSupplier clock) {
+    public ReceiverBackoff(LongSupplier clock) {
         this.clock = clock;
         untilNanos = clock.getAsLong();
         nextWarningNanos = untilNanos;

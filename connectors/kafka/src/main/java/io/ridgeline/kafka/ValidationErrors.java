@@ -9,10 +9,10 @@ import org.apache.kafka.common.config.ConfigValue;
 import org.jspecify.annotations.Nullable;
 
 /// The result of a validation: the errors of each setting.
-final class Problems {
+final class ValidationErrors {
     private final Map<String, ConfigValue> values = new LinkedHashMap<>();
 
-    Problems(List<ConfigValue> parsed) {
+    ValidationErrors(List<ConfigValue> parsed) {
         parsed.forEach(value -> values.put(value.name(), value));
     }
 
