@@ -92,6 +92,28 @@ class ClusterTest {
         cluster.assertReplicasEqual();
     }
 
+    /// Entries that were kept for the whole copy survived young collections, and made them slow.
+    @Test
+    void theCoordinatorKeepsNoEntriesInMemoryForANodeThatCopiesTheBucket() {
+        TestCluster cluster = started(3, 1);
+        TestCluster.Node wiped = cluster.node("c");
+        wiped.crash(true);
+        wiped.copiesBucket = true;
+        wiped.start();
+        cluster.run(SECOND);
+
+        for (int i = 1; i <= 20; i++) {
+            assertThat(cluster.append(cluster.coordinator(), event(i, "s", "x")))
+                    .isInstanceOf(Appended.class);
+            assertThat(cluster.coordinator().shard().bytesInUse()).isZero();
+        }
+
+        wiped.shard().onCopyEnded(cluster.now);
+        wiped.turn();
+        cluster.run(10 * SECOND);
+        cluster.assertReplicasEqual();
+    }
+
     @Test
     void anyNodeForwardsToTheCoordinator() {
         TestCluster cluster = started(3);

@@ -7,6 +7,7 @@ import io.ridgeline.engine.command.CommandResult;
 import io.ridgeline.engine.context.EngineEvent;
 import io.ridgeline.engine.context.HybridClock;
 import io.ridgeline.engine.context.Ports;
+import io.ridgeline.engine.context.WantedCopy;
 import io.ridgeline.engine.request.AppendResult;
 import io.ridgeline.engine.request.ExecuteTransaction;
 import io.ridgeline.engine.request.ReadIndexRequest;
@@ -108,6 +109,9 @@ final class TestCluster {
         /// The durable ceiling.
         long ceiling;
 
+        /// Whether a start with an empty bucket begins a copy, which the test has to end.
+        boolean copiesBucket;
+
         /// The ceiling to save at the end of the turn; 0 for none.
         private long wantedCeiling;
 
@@ -204,6 +208,11 @@ final class TestCluster {
         @Override
         public void published(PartitionId partition, PartitionView state) {
             published.put(partition, state);
+        }
+
+        @Override
+        public boolean copyBucket(WantedCopy wanted) {
+            return copiesBucket;
         }
 
         @Override

@@ -260,12 +260,14 @@ public final class Replication {
         return false;
     }
 
-    /// Drops recent entries that will not be sent soon. A replica without a connection may be away
-    /// for long; it gets entries from the log when it is back.
+    /// Drops recent entries that will not be sent soon. A replica may be away for long if its node
+    /// has no connection or is copying the bucket; it gets entries from the log when it is back.
     public void dropRecent() {
         long least = Long.MAX_VALUE;
         for (Progress progress : byNode.values()) {
-            if (progress.level && detector.isConnected(progress.node)) {
+            if (progress.level
+                    && detector.isConnected(progress.node)
+                    && !detector.isCopying(progress.node)) {
                 least = Math.min(least, progress.acked);
             }
         }
