@@ -9,18 +9,25 @@ package io.ridgeline.engine.replica;
 public final class CopyThrottle {
     /// The shard waits for pages during a tenth of the time at most, because several shards and
     /// nodes may copy from the same source.
-    private static final int PAUSE_PER_WAIT = 9;
+    private static final int PAUSE_PER_WAIT_DEFAULT = 9;
 
     /// A longer wait indicates a fault rather than load.
     private static final long WAIT_NANOS_MAX = 100_000_000;
 
     private final long bytesPerSecondMax;
+    private final int pausePerWait;
     private long lastPageAt = Long.MIN_VALUE;
     private long pausedUntil = Long.MIN_VALUE;
 
     /// @param bytesPerSecondMax the rate for all replicas together
     public CopyThrottle(long bytesPerSecondMax) {
+        this(bytesPerSecondMax, PAUSE_PER_WAIT_DEFAULT);
+    }
+
+    /// @param pausePerWait the pause while there are clients, as a multiple of the wait for a page
+    public CopyThrottle(long bytesPerSecondMax, int pausePerWait) {
         this.bytesPerSecondMax = bytesPerSecondMax;
+        this.pausePerWait = pausePerWait;
     }
 
     /// Counts a page that has arrived.
@@ -35,7 +42,7 @@ public final class CopyThrottle {
         long cost =
                 Math.max(
                         bytes * 1_000_000_000 / bytesPerSecondMax,
-                        isInUse ? (1 + PAUSE_PER_WAIT) * waited : 0);
+                        isInUse ? (1 + pausePerWait) * waited : 0);
         pausedUntil = Math.max(pausedUntil, nowNanos - waited) + cost;
         return Math.max(pausedUntil, nowNanos);
     }

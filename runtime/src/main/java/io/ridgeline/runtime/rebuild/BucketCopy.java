@@ -275,6 +275,13 @@ final class BucketCopy {
             }
         }
 
+        private void install(IncomingCopy copy) {
+            for (long at = host.nanoTime(); copy.verifyNext(); at = host.nanoTime()) {
+                host.sleepUntil(pace.onVerified(host.isInUse(), at, host.nanoTime()));
+            }
+            copy.install();
+        }
+
         private void request(IncomingCopy copy, Deque<Sent> sent) {
             while (sent.size() < pace.requestsMax()) {
                 long now = host.nanoTime();
@@ -285,12 +292,5 @@ final class BucketCopy {
                 sent.add(new Sent(host.askForPart(source, request.get()), now));
             }
         }
-    }
-
-    private static void install(IncomingCopy copy) {
-        while (copy.verifyNext()) {
-            // Closing the storage ends this with an exception.
-        }
-        copy.install();
     }
 }

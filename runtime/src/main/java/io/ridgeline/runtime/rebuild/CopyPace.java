@@ -12,6 +12,10 @@ final class CopyPace {
     /// follow a large merge or a restart at the source.
     private static final int SLOW_ROUNDS_MAX = 2;
 
+    /// While there are clients, a copy works for a quarter of the time, as a merge does. A node
+    /// copies one bucket at a time.
+    private static final int PAUSE_PER_WORK = 3;
+
     private static final long RATE_INTERVAL_NANOS = 2_000_000_000;
 
     /// The weight of the last interval in the rate.
@@ -34,7 +38,7 @@ final class CopyPace {
 
     /// @param isRateAlwaysLimited whether `bytesPerSecondMax` applies without clients, too
     CopyPace(long bytesPerSecondMax, boolean isRateAlwaysLimited, long nowNanos) {
-        throttle = new CopyThrottle(bytesPerSecondMax);
+        throttle = new CopyThrottle(bytesPerSecondMax, PAUSE_PER_WORK);
         this.isRateAlwaysLimited = isRateAlwaysLimited;
         intervalAt = nowNanos;
     }
@@ -80,6 +84,14 @@ final class CopyPace {
         resumeAt =
                 throttle.charge(limitedBytes, Math.max(requestedAt, resumeAt), nowNanos, isInUse);
         return resumeAt;
+    }
+
+    /// Counts a step of the verification.
+    ///
+    /// @param hasClients whether clients use this node; the source has no part in it
+    /// @return the time at which the next one may begin
+    long onVerified(boolean hasClients, long beganAt, long nowNanos) {
+        return throttle.charge(0, beganAt, nowNanos, hasClients);
     }
 
     /// {@return the recent rate; 0 in the first seconds}

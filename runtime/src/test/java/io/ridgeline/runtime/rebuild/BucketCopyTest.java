@@ -26,6 +26,8 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// The choice of a source, the rounds and the pauses of a copy, in virtual time.
 class BucketCopyTest {
@@ -41,6 +43,8 @@ class BucketCopyTest {
     private long now;
     private boolean hasClients;
     private boolean isRateSet;
+    private boolean hasOwnClients;
+    private int unverifiedParts;
     private long bytesPerSecondMax = Long.MAX_VALUE;
 
     /// The parts that each image lacks, by its number.
@@ -120,7 +124,7 @@ class BucketCopyTest {
         missingParts = _ -> 100;
         nodes.put(A, () -> isBetween(1, 2) || isBetween(3, 4) || isBetween(5, 6) ? null : data());
         assertThat(run(null)).isTrue();
-        assertThat(now).isGreaterThanOrEqualTo(6_000_000_000L + 10 * 100 * PART_NANOS);
+        assertThat(now).isGreaterThanOrEqualTo(6_000_000_000L + 4 * 100 * PART_NANOS);
     }
 
     @Test
@@ -216,13 +220,27 @@ class BucketCopyTest {
     }
 
     @Test
-    void withClientsACopyTakesATenthOfTheTimeUnlessItMakesNoHeadway() {
+    void withClientsACopyTakesAQuarterOfTheTimeUnlessItMakesNoHeadway() {
         nodes.put(A, this::data);
         hasClients = true;
         missingParts = _ -> 100;
         outdatedParts = image -> image < 2 ? 1 : 0;
         assertThat(run(null)).isTrue();
-        assertThat(now).isEqualTo(2 * 10 * 99 * PART_NANOS + 100 * PART_NANOS);
+        assertThat(now).isEqualTo(2 * 4 * 99 * PART_NANOS + 100 * PART_NANOS);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 1", "true, 4"})
+    void theVerificationPausesOnlyForTheClientsOfThisNode(boolean ownClients, int factor) {
+        nodes.put(A, this::data);
+        hasClients = true;
+        hasOwnClients = ownClients;
+        missingParts = _ -> 0;
+        unverifiedParts = 50;
+
+        assertThat(run(null)).isTrue();
+
+        assertThat(now).isEqualTo(factor * 50 * PART_NANOS);
     }
 
     @Test
@@ -283,7 +301,7 @@ class BucketCopyTest {
 
         @Override
         public boolean isInUse() {
-            return false;
+            return hasOwnClients;
         }
 
         @Override
@@ -329,7 +347,12 @@ class BucketCopyTest {
 
         @Override
         public boolean verifyNext() {
-            return false;
+            if (unverifiedParts == 0) {
+                return false;
+            }
+            unverifiedParts--;
+            now += PART_NANOS;
+            return true;
         }
 
         @Override
