@@ -107,6 +107,7 @@ final class BackgroundWorkTable {
             // The failover and the start of a JVM on the same processors are not part of a rebuild.
             var _ = commands.during(() -> Processes.pause(FAILOVER_TIME));
             node.start(root);
+            node.lowerPriority();
             row(
                     "rebuilding one of three nodes with a million events",
                     commands.during(() -> node.awaitRebuild(1)));

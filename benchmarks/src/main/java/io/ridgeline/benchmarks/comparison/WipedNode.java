@@ -24,13 +24,20 @@ record WipedNode(RidgelineCluster cluster, Path data, Map<Integer, Long> ends) {
     static WipedNode of(RidgelineCluster cluster, Path data) throws IOException {
         Map<Integer, Long> ends = watermarks(cluster.server("n1"));
         // The rest of the data folder has the node's identity.
-        Path lost = data.resolve(NAME).resolve("data/storage-file");
-        long pid = Long.parseLong(Files.readString(lost.resolve("lock")).strip());
-        ProcessHandle process = ProcessHandle.of(pid).orElseThrow();
+        Path lost = storage(data);
+        ProcessHandle process = ProcessHandle.of(pid(data)).orElseThrow();
         process.destroyForcibly();
         process.onExit().join();
         Processes.delete(lost);
         return new WipedNode(cluster, data, ends);
+    }
+
+    private static Path storage(Path data) {
+        return data.resolve(NAME).resolve("data/storage-file");
+    }
+
+    private static long pid(Path data) throws IOException {
+        return Long.parseLong(Files.readString(storage(data).resolve("lock")).strip());
     }
 
     /// {@return the node's folder}
@@ -42,6 +49,15 @@ record WipedNode(RidgelineCluster cluster, Path data, Map<Integer, Long> ends) {
     void start(Path root) throws IOException {
         String script = root.resolve("ridgeline").toString();
         Processes.run(List.of(script, "dev", "restart", NAME, "--data", data.toString()));
+    }
+
+    /// Gives the started node only the processor time that the others leave, as if it had a host of
+    /// its own. Linux keeps a priority for each thread, and new threads inherit it.
+    void lowerPriority() throws IOException {
+        // A thread may end meanwhile.
+        String renice =
+                "renice -n 19 -p $(ls /proc/$0/task) > /dev/null 2>&1; [ $(ps -o ni= -p $0) = 19 ]";
+        Processes.run(List.of("sh", "-c", renice, Long.toString(pid(data))));
     }
 
     /// Waits until the node has all lost events again, and its replicas vote.
