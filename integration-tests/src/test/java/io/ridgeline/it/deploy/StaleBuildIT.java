@@ -86,7 +86,7 @@ class StaleBuildIT {
                 "engine/target/classes/Shard.class",
                 "server/src/main/docker/Dockerfile.jvm",
                 "adapters/support/src/main/java/Events.java",
-                "docs/tour.md"
+                "docs/getting-started/tour.md"
             })
     void otherFilesDoNotCount(String file) throws IOException {
         write(file, FUTURE);

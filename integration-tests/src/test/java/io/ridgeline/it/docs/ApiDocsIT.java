@@ -34,7 +34,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 
-/// Runs the examples of `docs/grpc-api.md` in order. Each consists of a method, a request and,
+/// Runs the examples of `docs/building/grpc-api.md` in order. Each consists of a method, a request and,
 /// after the arrow, the expected fields of the answer or the expected error code.
 class ApiDocsIT {
     private static final Pattern EXAMPLE =
@@ -54,7 +54,7 @@ class ApiDocsIT {
 
     @TestFactory
     Stream<DynamicTest> examplesReturnTheDocumentedAnswers() throws Exception {
-        Path page = TestEnvironment.root().resolve("docs/grpc-api.md");
+        Path page = TestEnvironment.root().resolve("docs/building/grpc-api.md");
         Matcher examples = EXAMPLE.matcher(Files.readString(page));
         List<DynamicTest> tests = new ArrayList<>();
         while (examples.find()) {

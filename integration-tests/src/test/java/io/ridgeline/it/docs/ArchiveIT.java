@@ -62,7 +62,7 @@ class ArchiveIT {
             }
         }
 
-        assertThat(pages).contains(Path.of("docs/tour.md"));
+        assertThat(pages).contains(Path.of("docs/getting-started/tour.md"));
         assertThat(dead)
                 .as("add the file to dist/src/main/assembly.xml, or write its path without a link")
                 .isEmpty();

@@ -84,7 +84,7 @@ class QuickstartIT {
                 Pattern.compile("```java " + label + "\n(.*?)```", Pattern.DOTALL)
                         .matcher(
                                 Files.readString(
-                                        TestEnvironment.root().resolve("docs/java-client.md")));
+                                        TestEnvironment.root().resolve("docs/building/java-client.md")));
         List<String> found = new ArrayList<>();
         while (excerpts.find()) {
             found.add(withoutIndentation(excerpts.group(1)));

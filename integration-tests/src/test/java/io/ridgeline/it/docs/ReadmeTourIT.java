@@ -64,7 +64,7 @@ class ReadmeTourIT {
                 Command.of(
                                 folder,
                                 TestEnvironment.root().resolve("integration-tests/tour").toString(),
-                                "docs/tour.md")
+                                "docs/getting-started/tour.md")
                         .with("RIDGELINE_PORT", Integer.toString(port))
                         .with("RIDGELINE_MANAGEMENT_PORT", Integer.toString(FreePorts.tcp()))
                         .with("RIDGELINE_SERVER", "localhost:" + port)

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 /// caller can fill it.
 class StatedLimitsTest {
     private static final List<String> PAGES =
-            List.of("reference/errors-and-limits.md", "consumer-groups.md", "schemas.md");
+            List.of("reference/errors-and-limits.md", "building/consumer-groups.md", "building/schemas.md");
 
     private sealed interface Coverage {}
 

@@ -6,7 +6,7 @@ import io.ridgeline.spi.schema.SchemaFormat;
 import io.ridgeline.spi.schema.SchemaFormatProvider;
 import java.util.List;
 
-/// The format `json-schema`: JSON Schema. `docs/schemas.md` has its limits and its rules for
+/// The format `json-schema`: JSON Schema. `docs/building/schemas.md` has its limits and its rules for
 /// compatibility.
 public final class JsonSchemaProvider implements SchemaFormatProvider {
     /// For the service loader.
