@@ -102,7 +102,6 @@
     <protobuf-plugin.version>3.10.3</protobuf-plugin.version>
     <assertj.version>3.27.7</assertj.version>
     <archunit.version>1.5.0</archunit.version>
-    <jmh.version>1.37</jmh.version>
     <kurrentdb.version>1.1.0</kurrentdb.version>
     <aircompressor.version>2.0.3</aircompressor.version>
     <awssdk.version>2.59.7</awssdk.version>
@@ -288,16 +287,6 @@
         <groupId>org.webjars.npm</groupId>
         <artifactId>uplot</artifactId>
         <version>${uplot.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.openjdk.jmh</groupId>
-        <artifactId>jmh-core</artifactId>
-        <version>${jmh.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.openjdk.jmh</groupId>
-        <artifactId>jmh-generator-annprocess</artifactId>
-        <version>${jmh.version}</version>
       </dependency>
       <dependency>
         <groupId>io.ridgeline</groupId>

@@ -18,7 +18,6 @@ import io.ridgeline.api.v1.EventStoreGrpc;
 import io.ridgeline.api.v1.NewEvent;
 import io.ridgeline.api.v1.ReadStreamRequest;
 import io.ridgeline.api.v1.StreamCondition;
-import io.ridgeline.benchmarks.baseline.ByteArrayMarshaller;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;

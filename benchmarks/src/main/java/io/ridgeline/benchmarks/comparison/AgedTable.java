@@ -173,7 +173,7 @@ final class AgedTable {
     private void measureCold(long bytesPerEvent) throws IOException {
         ColdLoads loads;
         long theirBytes;
-        try (PostgreSql postgres = new PostgreSql(folder, false, 0)) {
+        try (PostgreSql postgres = new PostgreSql(folder, false)) {
             int streams = store.streams();
             theirBytes =
                     postgres.fillAged(

@@ -16,11 +16,11 @@ final class BulkTable {
     /// @param folder an empty directory that the user `postgres` can access
     /// @param seconds the length of a turn
     static String measure(Path root, Path folder, int seconds) throws IOException {
-        try (PostgreSql postgres = new PostgreSql(folder, false, seconds);
+        try (PostgreSql postgres = new PostgreSql(folder, false);
                 RidgelineCluster ridgeline =
                         new RidgelineCluster(root, folder, 1, seconds, WARM_UP_SECONDS)) {
             return "| events per second | Ridgeline | PostgreSQL | ratio |\n| --- | --- | --- | --- |\n"
-                    + row("bulk appends", ridgeline::load, postgres::load)
+                    + row("bulk appends", _ -> ridgeline.load(), postgres::load)
                     + row("replay of everything", _ -> ridgeline.replay(), _ -> postgres.replay());
         }
     }

@@ -31,7 +31,7 @@ record CommandsTable(Path root, Path folder, int nodes, List<String> options) {
                         "| %s | callers | events read | Ridgeline | p99 | PostgreSQL | p99 | ratio |%n"
                                 .formatted(nodes == 1 ? "one node" : nodes + " nodes"));
         table.append("| --- | --- | --- | --- | --- | --- | --- | --- |\n");
-        try (PostgreSql postgres = new PostgreSql(folder, nodes > 1, TURN_SECONDS);
+        try (PostgreSql postgres = new PostgreSql(folder, nodes > 1);
                 RidgelineCluster ridgeline =
                         new RidgelineCluster(root, folder, nodes, TURN_SECONDS, 0)) {
             List<String> command =

@@ -2,6 +2,7 @@ package io.ridgeline.benchmarks.comparison;
 
 import io.ridgeline.benchmarks.process.Processes;
 import io.ridgeline.client.Append;
+import io.ridgeline.client.EventData;
 import io.ridgeline.client.Group;
 import io.ridgeline.client.GroupHandler;
 import io.ridgeline.client.GroupMember;
@@ -15,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -29,6 +31,9 @@ import java.util.stream.Stream;
 final class GroupsTable {
     private static final int NODES = 3;
     private static final int TURNS = 5;
+    private static final int REPLAYED_EVENTS = 400_000;
+    private static final int REPLAYED_STREAMS = 1_000;
+    private static final int APPENDS_AT_ONCE = 2_000;
     private static final int SLEEPING_MEMBERS = 8;
     private static final String JOBS = "jobs";
     private static final int SLEEPERS_EVENTS = 100_000;
@@ -61,7 +66,7 @@ final class GroupsTable {
                 "| | measured | compared with | result | target |\n| --- | --- | --- | --- | --- |\n");
         try (RidgelineCluster cluster = start("members", NODES);
                 RidgelineClient client = cluster.connect()) {
-            OrderTable.fill(client);
+            fillForReplays(client);
             compareWithSubscription(client);
             compareSleepers(
                     "eight members whose handler sleeps 5 ms, to one", client, Group::shared);
@@ -95,6 +100,19 @@ final class GroupsTable {
         return "group-" + groups++;
     }
 
+    private static void fillForReplays(RidgelineClient client) {
+        byte[] data = new byte[256];
+        for (int first = 0; first < REPLAYED_EVENTS; first += APPENDS_AT_ONCE) {
+            IntStream.range(first, first + APPENDS_AT_ONCE)
+                    .mapToObj(number ->
+                            client.append("bench-" + number % REPLAYED_STREAMS)
+                                    .event(EventData.of("Measured", "", data))
+                                    .sendAsync())
+                    .toList()
+                    .forEach(CompletableFuture::join);
+        }
+    }
+
     private void compareWithSubscription(RidgelineClient client) throws IOException {
         Turns.Side[] sides = {
             _ -> replay(client, client.group(newName()).exclusive()),
@@ -126,12 +144,12 @@ final class GroupsTable {
 
     /// @param start begins to read, and returns the way to stop
     private static Measurement replay(Function<CountDownLatch, Runnable> start) throws IOException {
-        CountDownLatch seen = new CountDownLatch(OrderTable.EVENTS);
+        CountDownLatch seen = new CountDownLatch(REPLAYED_EVENTS);
         long began = System.nanoTime();
         Runnable stop = start.apply(seen);
         await(seen);
         Measurement replay =
-                new Measurement(OrderTable.EVENTS * 1e9 / (System.nanoTime() - began), 0);
+                new Measurement(REPLAYED_EVENTS * 1e9 / (System.nanoTime() - began), 0);
         stop.run();
         return replay;
     }

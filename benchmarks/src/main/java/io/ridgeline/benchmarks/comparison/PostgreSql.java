@@ -19,8 +19,7 @@ import java.util.stream.Stream;
 
 /// PostgreSQL with a minimal table for events: unique ids, and unique versions in each stream. With
 /// a standby, a commit waits until the standby has it on disk, too.
-final class PostgreSql implements Contender {
-    private static final Pattern RATE = Pattern.compile("(?m)^tps = ([0-9.]+)");
+final class PostgreSql implements AutoCloseable {
     private static final Pattern LATENCY = Pattern.compile("(?m)^latency average = ([0-9.]+) ms");
     private static final int LOADERS = 2;
     private static final int ROWS_PER_LOADER = 200_000;
@@ -34,26 +33,14 @@ final class PostgreSql implements Contender {
                 data bytea not null, unique (stream, version))
             """;
 
-    private static final String APPEND =
-            """
-            insert into events (id, stream, version, type, data) values (gen_random_uuid(),
-                'stream-' || :client_id || '-' || :run,
-                (select coalesce(max(version), -1) + 1 from events
-                    where stream = 'stream-' || :client_id || '-' || :run),
-                'Measured', decode('%s', 'hex'));
-            """
-                    .formatted(DATA);
-
     private final Path folder;
     private final Path binaries;
-    private final int seconds;
     private final int port = Processes.freePort();
     private final List<Path> servers = new ArrayList<>();
 
     /// @param folder a directory that the user `postgres` can access
-    PostgreSql(Path folder, boolean hasStandby, int seconds) throws IOException {
+    PostgreSql(Path folder, boolean hasStandby) throws IOException {
         this.folder = folder;
-        this.seconds = seconds;
         this.binaries = binaries();
         Path primary = ownFolder("primary");
         asPostgres("initdb", "-D", primary.toString(), "-A", "trust", "-U", "postgres");
@@ -88,9 +75,7 @@ final class PostgreSql implements Contender {
                 return newest.resolve("bin");
             }
         }
-        throw new IOException(
-                "PostgreSQL is not installed below /usr/lib/postgresql; set PG_BIN, or add"
-                        + " --skip-postgres");
+        throw new IOException("PostgreSQL is not installed below /usr/lib/postgresql; set PG_BIN");
     }
 
     private static int compareVersions(Path a, Path b) {
@@ -284,29 +269,6 @@ final class PostgreSql implements Contender {
         return "jdbc:postgresql://127.0.0.1:%d/postgres?user=postgres".formatted(port);
     }
 
-    @Override
-    public String name() {
-        return "PostgreSQL";
-    }
-
-    @Override
-    public Measurement append(int callers, int round) throws IOException {
-        Path script = folder.resolve("append.sql");
-        Files.writeString(script, APPEND);
-        String output =
-                pgbench(
-                        script,
-                        "-j",
-                        "2",
-                        "-D",
-                        "run=" + (callers * 100 + round),
-                        "-c",
-                        Integer.toString(callers),
-                        "-T",
-                        Integer.toString(seconds));
-        return new Measurement(number(RATE, output), 1_000 * number(LATENCY, output));
-    }
-
     private static double number(Pattern pattern, String output) throws IOException {
         Matcher matcher = pattern.matcher(output);
         if (!matcher.find()) {
@@ -315,8 +277,8 @@ final class PostgreSql implements Contender {
         return Double.parseDouble(matcher.group(1));
     }
 
-    @Override
-    public Measurement load(int round) throws IOException {
+    /// Measures the fastest way to load many events.
+    Measurement load(int round) throws IOException {
         List<Path> scripts = new ArrayList<>();
         for (int loader = 1; loader <= LOADERS; loader++) {
             scripts.add(writeRows(round * 10 + loader));
@@ -357,8 +319,8 @@ final class PostgreSql implements Contender {
         return script;
     }
 
-    @Override
-    public Measurement replay() throws IOException {
+    /// Measures reading all events that were written so far.
+    Measurement replay() throws IOException {
         double rows = Double.parseDouble(sql("select count(*) from events"));
         long began = System.nanoTime();
         Processes.run(

@@ -42,7 +42,7 @@ final class ProjectionsTable {
 
     /// {@return the table in Markdown}
     static String measure(Path root, Path folder) throws IOException {
-        try (PostgreSql database = new PostgreSql(folder, false, 0);
+        try (PostgreSql database = new PostgreSql(folder, false);
                 RidgelineCluster cluster =
                         RidgelineCluster.trained(
                                 root, Files.createDirectory(folder.resolve("node")), 1, 1);

@@ -41,7 +41,7 @@ final class RebuildTable {
     /// {@return the tables in Markdown}
     String measure() throws IOException {
         Path source = Files.createDirectory(folder.resolve("source"));
-        try (PostgreSql postgres = new PostgreSql(folder, false, 0)) {
+        try (PostgreSql postgres = new PostgreSql(folder, false)) {
             postgres.fillWith(storeIn(source));
             try (RidgelineCluster node = RidgelineCluster.trained(root, source, 1, 0);
                     RidgelineClient client = node.connect()) {

@@ -18,14 +18,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// One node of Ridgeline, or a cluster of several, with the load of `ridgeline bench`.
-final class RidgelineCluster implements RatedContender {
-    /// The metric that counts appends.
-    static final String APPENDS = "ridgeline_turn_appends_sum";
-
+final class RidgelineCluster implements AutoCloseable {
     private static final String EVENT_BYTES = "256";
 
     private final String script;
-    private final Path folder;
     private final int seconds;
     private final int warmUpSeconds;
     private final ChildProcess child;
@@ -39,7 +35,6 @@ final class RidgelineCluster implements RatedContender {
             Path root, Path folder, int nodes, int seconds, int warmUpSeconds, String... options)
             throws IOException {
         this.script = root.resolve("ridgeline").toString();
-        this.folder = folder;
         this.seconds = seconds;
         this.warmUpSeconds = warmUpSeconds;
         List<String> command = new ArrayList<>(List.of(script));
@@ -68,11 +63,6 @@ final class RidgelineCluster implements RatedContender {
                         checkout.resolve("ridgeline").toString(),
                         "--version"));
         return new RidgelineCluster(checkout, folder, nodes, seconds, 0);
-    }
-
-    @Override
-    public String name() {
-        return "Ridgeline";
     }
 
     /// {@return the addresses of all nodes, as the client library takes them}
@@ -154,52 +144,15 @@ final class RidgelineCluster implements RatedContender {
                 .sum();
     }
 
-    @Override
-    public Measurement append(int callers, int round) throws IOException {
-        List<String> command =
-                bench(
-                        "append",
-                        "--callers",
-                        Integer.toString(callers),
-                        "--seconds",
-                        Integer.toString(seconds));
-        Process bench = Processes.startPiped(command);
-        // In the second half of the measurement, the warm-up is certainly over.
-        Processes.pause(Duration.ofMillis(1_000L * warmUpSeconds + 500L * seconds));
-        double appends = counter(APPENDS);
-        double cpuSeconds = cpuSeconds();
-        String output = Processes.awaitOutput(bench, command);
-        cpuSeconds = cpuSeconds() - cpuSeconds;
-        return Measurement.parse(output).withCpuSeconds(cpuSeconds, counter(APPENDS) - appends);
-    }
-
-    @Override
-    public Measurement appendAtRate(int perSecond) throws IOException {
-        return Measurement.parse(
-                Processes.run(
-                        bench(
-                                "append",
-                                "--rate",
-                                Integer.toString(perSecond),
-                                "--seconds",
-                                Integer.toString(seconds))));
-    }
-
-    @Override
-    public Measurement load(int round) throws IOException {
+    /// Measures bulk appends.
+    Measurement load() throws IOException {
         return measure("bulk");
     }
 
-    @Override
-    public Measurement replay() throws IOException {
+    /// Measures reading all events that were written so far.
+    Measurement replay() throws IOException {
         // The median time of `ridgeline bench read` is not that of an append.
         return new Measurement(measure("read").perSecond(), 0);
-    }
-
-    /// Starts a single caller that appends until it is stopped.
-    Process startCaller() throws IOException {
-        List<String> command = bench("append", "--callers", "1", "--seconds", "86400");
-        return Processes.start(command, folder.resolve("caller"));
     }
 
     /// {@return the sum of a metric over all nodes}

@@ -20,7 +20,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// Measures timers against their targets. Each timer has a stream of its own.
 final class TimersTable {
@@ -32,7 +31,6 @@ final class TimersTable {
     private static final int STREAM_EVENTS = 10;
     private static final int IN_FLIGHT = 2_000;
     private static final int TURNS = 3;
-    private static final int APPEND_TURNS = 7;
     private static final Duration TURN = Duration.ofSeconds(5);
     private static final Duration WARM_UP = Duration.ofSeconds(40);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
@@ -61,9 +59,7 @@ final class TimersTable {
     }
 
     /// {@return the table in Markdown}
-    ///
-    /// @param previous a checkout of a release without timers; null to leave its row out
-    String measure(@Nullable Path previous) throws IOException {
+    String measure() throws IOException {
         double withTimers = liveMebibytes("timers", true);
         double withEvents = liveMebibytes("events", false);
         add(
@@ -72,11 +68,8 @@ final class TimersTable {
                 withTimers,
                 withEvents,
                 "fits the default heap");
-        try (RidgelineCluster cluster = start(root, "cluster", NODES);
+        try (RidgelineCluster cluster = start("cluster", NODES);
                 RidgelineClient client = cluster.connect()) {
-            if (previous != null) {
-                compareAppends(cluster, previous);
-            }
             send(PENDING, i -> pending(client, i));
             measureLateness(client);
             compareBacklog(cluster, client);
@@ -84,13 +77,13 @@ final class TimersTable {
         return rows.toString();
     }
 
-    private RidgelineCluster start(Path checkout, String name, int nodes) throws IOException {
+    private RidgelineCluster start(String name, int nodes) throws IOException {
         return RidgelineCluster.trained(
-                checkout, Files.createDirectory(folder.resolve(name)), nodes, 1);
+                root, Files.createDirectory(folder.resolve(name)), nodes, 1);
     }
 
     private double liveMebibytes(String name, boolean setsTimers) throws IOException {
-        try (RidgelineCluster node = start(root, name, 1);
+        try (RidgelineCluster node = start(name, 1);
                 RidgelineClient client = node.connect()) {
             send(
                     PENDING,
@@ -117,30 +110,6 @@ final class TimersTable {
             }
         }
         open.forEach(CompletableFuture::join);
-    }
-
-    private void compareAppends(RidgelineCluster cluster, Path previous) throws IOException {
-        try (RidgelineCluster earlier = start(previous, "previous", NODES);
-                AppendLoad ours = new AppendLoad(cluster);
-                AppendLoad theirs = new AppendLoad(earlier)) {
-            Turns.take(
-                    "warm-up",
-                    1,
-                    _ -> ours.append(CALLERS, WARM_UP),
-                    _ -> theirs.append(CALLERS, WARM_UP));
-            List<Measurement> medians =
-                    Turns.take(
-                            "appends, in the earlier release",
-                            APPEND_TURNS,
-                            _ -> ours.append(CALLERS, TURN),
-                            _ -> theirs.append(CALLERS, TURN));
-            add(
-                    "appends without timers, to the earlier release",
-                    "%,.0f/s",
-                    medians.getFirst().perSecond(),
-                    medians.getLast().perSecond(),
-                    "1");
-        }
     }
 
     /// The lateness ends when a subscriber has the event.

@@ -67,8 +67,7 @@ public final class PerformanceReport {
     public static void main(String[] arguments) throws IOException, InterruptedException {
         Path root = Path.of(arguments[0]);
         Path file = root.resolve("docs/reference/performance.md");
-        PerformancePage page =
-                new PerformancePage(Files.readString(file)).with("run", describe(root));
+        PerformancePage page = new PerformancePage(Files.readString(file)).with("run", describe());
         Path results = Files.createDirectories(root.resolve("benchmarks/target/report"));
         Map<Path, String> charts = new LinkedHashMap<>();
         for (Section section : SECTIONS) {
@@ -104,16 +103,11 @@ public final class PerformanceReport {
                         > 0;
     }
 
-    private static String describe(Path root) throws IOException {
+    private static String describe() {
         OperatingSystemMXBean system =
                 ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
-        // The commit is left out, since the page itself is committed later.
-        String version =
-                Processes.run(List.of(root.resolve("ridgeline").toString(), "--version"))
-                        .replaceAll("(?s)\\D*(\\S+).*", "$1");
-        return "The figures are from one run of Ridgeline %s with Java %d, on %s with %d cores and %.0f GiB of memory.\n"
+        return "The figures are from one run with Java %d, on %s with %d cores and %.0f GiB of memory.\n"
                 .formatted(
-                        version,
                         Runtime.version().feature(),
                         system.getName(),
                         system.getAvailableProcessors(),

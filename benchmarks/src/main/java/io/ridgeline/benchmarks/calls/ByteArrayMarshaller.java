@@ -1,4 +1,4 @@
-package io.ridgeline.benchmarks.baseline;
+package io.ridgeline.benchmarks.calls;
 
 import io.grpc.Drainable;
 import io.grpc.KnownLength;
@@ -10,7 +10,7 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 
 /// Sends bytes as gRPC messages without encoding them.
-public final class ByteArrayMarshaller implements MethodDescriptor.Marshaller<byte[]> {
+final class ByteArrayMarshaller implements MethodDescriptor.Marshaller<byte[]> {
     @Override
     public InputStream stream(byte[] value) {
         return new Message(value);
