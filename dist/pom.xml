@@ -13,6 +13,11 @@
   <name>Ridgeline :: dist</name>
   <description>The release that users download: target/ridgeline-VERSION.tar.gz</description>
 
+  <properties>
+    <!-- dist/build names a folder with the site and the Java libraries. The archive for an image needs neither. -->
+    <dist.additions>${project.build.directory}/no-additions</dist.additions>
+  </properties>
+
   <!-- Everything that the release contains, for the licences and the SBOM. -->
   <dependencies>
     <dependency>

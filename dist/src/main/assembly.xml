@@ -48,6 +48,14 @@
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>
+    <!-- The site and the Java libraries, which dist/build creates first. -->
+    <fileSet>
+      <directory>${dist.additions}</directory>
+      <outputDirectory>/</outputDirectory>
+      <useDefaultExcludes>false</useDefaultExcludes>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
     <!-- Error messages and alerts name pages of the manual, which in turn uses these files. -->
     <fileSet>
       <directory>../docs</directory>

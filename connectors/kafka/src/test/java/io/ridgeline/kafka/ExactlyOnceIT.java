@@ -13,6 +13,7 @@ import io.ridgeline.testkit.TestStore;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -69,6 +70,23 @@ class ExactlyOnceIT {
         KillRun run = new KillRun(kafka, "often");
 
         assertThat(run.run(5, EXACTLY_ONCE)).isEqualTo(run.stored());
+    }
+
+    @Test
+    void theConnectorOfTheTutorialSendsOnlyTheEventsOfShows() throws Exception {
+        String page = Files.readString(Path.of("../../docs/getting-started/tutorial.md"));
+        String settings = page.split("connectors/shows/config -d '", 2)[1].split("'", 2)[0];
+        append("customer-ann", "\"Ann\"");
+        append("show-gala", "1", "2");
+        try (Topic topic = new Topic(kafka, "shows", Map.of())) {
+            kafka.change(
+                    "PUT",
+                    "/connectors/shows/config",
+                    settings.replace("localhost:8080", store.servers()));
+            topic.readUntil(() -> topic.values().contains("2"));
+
+            assertThat(topic.values()).containsExactly("1", "2");
+        }
     }
 
     @Test

@@ -33,6 +33,7 @@ class DocsTest {
     private static final Pattern CODE_BLOCK = Pattern.compile("(?ms)^ *```.*?^ *```");
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)");
     private static final Pattern LINK = Pattern.compile("\\]\\(([^)\\s]+)\\)");
+    private static final Pattern INDEX_ITEM = Pattern.compile("(?m)^- \\[.+?\\]\\(([^)]+)\\)");
     private static final Pattern PAGE =
             Pattern.compile("(?<![\\w-]/|\\w)(docs/[\\w/-]+\\.md(?:#[\\w-]+)?)");
     private static final Pattern SECTION = Pattern.compile("\"([^\"]+)\" in (docs/[\\w/-]+\\.md)");
@@ -87,6 +88,22 @@ class DocsTest {
             }
         }
         assertThat(dead).isEmpty();
+    }
+
+    /// The index is also the navigation of the site.
+    @Test
+    void theIndexListsEachPageOnce() throws IOException {
+        Path docs = ROOT.resolve("docs");
+        List<String> pages =
+                files(".md").stream()
+                        .filter(page -> page.startsWith(docs) && !page.getParent().equals(docs))
+                        .filter(page -> !page.startsWith(docs.resolve("decisions")))
+                        .map(page -> docs.relativize(page).toString())
+                        .toList();
+
+        assertThat(find(INDEX_ITEM, Files.readString(docs.resolve("README.md"))))
+                .doesNotHaveDuplicates()
+                .containsAll(pages);
     }
 
     @Test

@@ -1,16 +1,14 @@
-package io.ridgeline.it.clients;
+package io.ridgeline.it.release;
 
+import static io.ridgeline.it.release.ReleaseBuild.succeeds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ridgeline.it.process.CodeBlock;
-import io.ridgeline.it.process.Command;
-import io.ridgeline.it.process.Outcome;
 import io.ridgeline.it.process.TestEnvironment;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -25,8 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Publishes the client and the adapters to a repository in a folder, and builds an application
-/// against it. Both builds run on copies outside the checkout.
+/// The Maven repository in the archive, which `adapters/build deploy` has filled as it would a
+/// company's, and the examples that are built against it.
 @Tag("ci")
 class PublishedLibrariesIT {
     private static final Path ROOT = TestEnvironment.root();
@@ -35,19 +33,12 @@ class PublishedLibrariesIT {
 
     @TempDir private static Path folder;
 
+    private static Path release;
+
     @BeforeAll
-    static void publish() throws IOException {
+    static void unpack() throws IOException {
+        release = ReleaseBuild.unpackIn(folder);
         maven().prepare();
-        Path checkout = copy(ROOT, "checkout");
-        succeeds(
-                maven().command(
-                                checkout,
-                                checkout.resolve("adapters/build").toString(),
-                                "deploy",
-                                "-DaltDeploymentRepository=folder::" + repository().toUri()));
-        assertThat(checkout.resolve("server/target")).doesNotExist();
-        // From here on, only the repository in the folder has the libraries.
-        Files.move(maven().localRepository().resolve(GROUP), folder.resolve("installed"));
     }
 
     /// JUnit would log a warning for each of the thousands of links.
@@ -60,7 +51,7 @@ class PublishedLibrariesIT {
     void theDocumentedCommandInstallsTheClientAndEveryAdapter() throws IOException {
         assertThat(CodeBlock.of(ROOT.resolve("adapters/README.md"), "sh install").strip())
                 .isEqualTo("adapters/build install");
-        assertThat(names(folder.resolve("installed")))
+        assertThat(names(ReleaseBuild.installed()))
                 .containsExactlyInAnyOrderElementsOf(libraries());
         assertThat(names(repository().resolve(GROUP)))
                 .containsExactlyInAnyOrderElementsOf(libraries());
@@ -115,7 +106,8 @@ class PublishedLibrariesIT {
     @ParameterizedTest
     @ValueSource(ints = {25, 17})
     void anApplicationBuildsAndPassesItsTests(int java) throws IOException {
-        Path application = copy(ROOT.resolve("examples/spring-cart"), "spring-cart-" + java);
+        Path application = release.resolve("examples/spring-cart");
+        TestEnvironment.delete(application.resolve("target"));
         String thisJava = System.getProperty("java.home");
 
         succeeds(
@@ -146,6 +138,13 @@ class PublishedLibrariesIT {
                         "ridgeline-testkit");
     }
 
+    /// Other tests run these programs, but compile them without their POMs.
+    @ParameterizedTest
+    @ValueSource(strings = {"java-quickstart", "postgres-projection", "schema-evolution"})
+    void theOtherExamplesBuild(String name) {
+        succeeds(maven().command(release.resolve("examples").resolve(name), "mvn", "compile"));
+    }
+
     /// `.ci/prepare-java17` installs it.
     private static Path java17() throws IOException {
         Path runtimes = Path.of("/usr/lib/jvm");
@@ -159,7 +158,7 @@ class PublishedLibrariesIT {
     }
 
     private static Path repository() {
-        return folder.resolve("published");
+        return release.resolve("maven");
     }
 
     private static IsolatedMaven maven() {
@@ -204,23 +203,5 @@ class PublishedLibrariesIT {
         try (Stream<Path> children = Files.list(parent)) {
             return children.map(child -> String.valueOf(child.getFileName())).toList();
         }
-    }
-
-    /// Copies sources, without what builds have created.
-    private static Path copy(Path sources, String name) throws IOException {
-        Path copy = Files.createDirectories(folder.resolve(name));
-        String line =
-                """
-                cd "$1"
-                find . \\( -name target -o -name node_modules -o -name .git -o -path ./data \\) -prune -o -type f -print0 \\
-                  | tar -c --null -T - | tar -x -C "$2"
-                """;
-        succeeds(Command.bash(folder, line, sources.toString(), copy.toString()));
-        return copy;
-    }
-
-    private static void succeeds(Command command) {
-        Outcome outcome = command.run(Duration.ofMinutes(14));
-        assertThat(outcome.exit()).as("%s", outcome).isZero();
     }
 }

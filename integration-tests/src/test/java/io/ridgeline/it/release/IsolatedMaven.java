@@ -1,4 +1,4 @@
-package io.ridgeline.it.clients;
+package io.ridgeline.it.release;
 
 import io.ridgeline.it.process.Command;
 import java.io.IOException;
@@ -33,26 +33,42 @@ record IsolatedMaven(Path home, Path remote) {
     /// {@return a command that passes further arguments to Maven}
     Command command(Path folder, String... start) {
         List<String> line = new ArrayList<>(List.of(start));
-        line.addAll(
-                List.of(
-                        "--batch-mode",
-                        "--no-transfer-progress",
-                        "--global-settings",
-                        globalSettings().toString(),
-                        "-Dmaven.repo.local=" + localRepository(),
-                        "-Dmaven.artifact.threads=12",
-                        "-DargLine=" + JVM_OPTIONS));
+        line.addAll(options());
+        return Command.of(folder, line.toArray(String[]::new)).with("MAVEN_OPTS", jvmOptions());
+    }
+
+    /// {@return a shell for commands of the manual, in which `mvn` is this Maven}
+    Command shell(Path folder, String commands) {
+        String function = "options=(\"$@\"); mvn() { command mvn \"${options[@]}\" \"$@\"; }\n";
+        return Command.bash(folder, function + commands, options().toArray(String[]::new))
+                .with("MAVEN_OPTS", jvmOptions());
+    }
+
+    private List<String> options() {
+        List<String> line =
+                new ArrayList<>(
+                        List.of(
+                                "--batch-mode",
+                                "--no-transfer-progress",
+                                "--global-settings",
+                                globalSettings().toString(),
+                                "-Dmaven.repo.local=" + localRepository(),
+                                "-Dmaven.artifact.threads=12",
+                                "-DargLine=" + JVM_OPTIONS));
         Path userSettings = Path.of(System.getProperty("maven.settings.user", ""));
         if (Files.isRegularFile(userSettings)) {
             line.addAll(List.of("--settings", userSettings.toString()));
         }
+        return line;
+    }
+
+    private static String jvmOptions() {
         // Maven has added the options of this build, of which Java 17 refuses one.
         String inherited =
                 System.getenv()
                         .getOrDefault("MAVEN_OPTS", "")
                         .replaceAll("--sun-misc-unsafe-memory-access=\\S+", "");
-        return Command.of(folder, line.toArray(String[]::new))
-                .with("MAVEN_OPTS", JVM_OPTIONS + " " + inherited);
+        return JVM_OPTIONS + " " + inherited;
     }
 
     /// Links the artifacts of others that this build has downloaded. Maven downloads the rest.

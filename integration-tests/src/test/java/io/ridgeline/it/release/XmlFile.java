@@ -1,4 +1,4 @@
-package io.ridgeline.it.clients;
+package io.ridgeline.it.release;
 
 import java.io.IOException;
 import java.io.StringReader;
