@@ -47,9 +47,7 @@ record CommandsTable(Path root, Path folder, int nodes, List<String> options) {
             command.addAll(options);
             table.append(rows(command, ""));
             if (slowDisk == null) {
-                return table
-                        + "\nRead the query, then append with its condition, to plain appends: %.2f%n"
-                                .formatted(QueryLoad.ratio(ridgeline.servers()));
+                return table.toString();
             }
             SlowDisk.set(slowDisk, CLOUD_SYNC);
             try {
@@ -78,7 +76,8 @@ record CommandsTable(Path root, Path folder, int nodes, List<String> options) {
                                     result.path("p99Micros").asDouble() / 1e3,
                                     result.path("postgresPerSecond").asDouble(),
                                     result.path("postgresP99Micros").asDouble() / 1e3,
-                                    result.path("ratio").asDouble()));
+                                    result.path("perSecond").asDouble()
+                                            / result.path("postgresPerSecond").asDouble()));
         }
         return rows.toString();
     }

@@ -69,7 +69,9 @@ final class GroupsTable {
             fillForReplays(client);
             compareWithSubscription(client);
             compareSleepers(
-                    "eight members whose handler sleeps 5 ms, to one", client, Group::shared);
+                    "eight members whose handler sleeps 5 ms, compared with one",
+                    client,
+                    Group::shared);
             fill(client, JOBS, SLEEPERS_EVENTS);
             compareSleepers(
                     "the same in a group by event, on one stream",
@@ -126,7 +128,7 @@ final class GroupsTable {
         for (int side = 0; side < 2; side++) {
             double ours = medians.get(side).perSecond();
             rows.append(
-                    "| one member of %s group with an empty handler, to a plain subscription | %,.0f/s | %,.0f/s | %.2f | 0.70 |%n"
+                    "| one member of %s group with an empty handler, compared with a plain subscription | %,.0f/s | %,.0f/s | %.2f | 0.70 |%n"
                             .formatted(
                                     side == 0 ? "an exclusive" : "a shared",
                                     ours,
@@ -298,7 +300,7 @@ final class GroupsTable {
             await(behind);
         }
         rows.append(
-                "| a million events behind a parked one, during their retry: events in memory; longest delay of another stream | %.1f MiB; %.0f ms | – | – | bounded; it goes on |%n"
+                "| memory for the million events behind a parked one, while they are retried | %.1f MiB | – | – | bounded |%n| longest delay of another stream meanwhile | %.0f ms | – | – | it goes on |%n"
                         .formatted(bytes / (1 << 20), longest));
     }
 
@@ -324,7 +326,7 @@ final class GroupsTable {
             double ours = 10 * medians.getFirst().cpuSeconds();
             double theirs = 10 * medians.getLast().cpuSeconds();
             rows.append(
-                    "| CPU time for an append, 64 callers, with 1,000 groups whose filters match nothing, to none | %.1f µs | %.1f µs | %.2f | at most 1.2 |%n"
+                    "| CPU time for an append, 64 callers, with 1,000 groups whose filters match nothing, compared with none | %.1f µs | %.1f µs | %.2f | at most 1.2 |%n"
                             .formatted(ours, theirs, ours / theirs));
             Processes.pause(Duration.ofSeconds(3));
             Position before = clients.getFirst().end(Source.all());
@@ -332,7 +334,7 @@ final class GroupsTable {
             Processes.pause(IDLE);
             double share = (with.cpuSeconds() - cpuSeconds) / IDLE.toSeconds();
             rows.append(
-                    "| the same node while idle for 35 s: writes; share of one core | %s; %.0f%% | – | – | none |%n"
+                    "| writes of that node while it is idle for 35 s | %s | – | – | none |%n| its use of one core meanwhile | %.0f%% | – | – | – |%n"
                             .formatted(
                                     before.equals(clients.getFirst().end(Source.all()))
                                             ? "none"

@@ -53,8 +53,8 @@ final class ProjectionsTable {
             ProjectionsTable table = new ProjectionsTable(client, pool);
             table.fill();
             return "| | measured | compared with | result | target |\n| --- | --- | --- | --- | --- |\n"
-                    + table.compare("in the cluster order, to hand-written code", false)
-                    + table.compare("by stream, to hand-written code", true)
+                    + table.compare("in the cluster order, compared with hand-written code", false)
+                    + table.compare("by stream, compared with hand-written code", true)
                     + table.measureHeap();
         }
     }
@@ -147,7 +147,7 @@ final class ProjectionsTable {
                         mebibytes.add(liveMebibytes());
                     }
                 });
-        return "| live heap of the application at the last event, to that after a tenth | %.1f MiB | %.1f MiB | %.2f | constant |\n"
+        return "| live heap of the application at the last event, compared with that after a tenth | %.1f MiB | %.1f MiB | %.2f | constant |\n"
                 .formatted(
                         mebibytes.getLast(),
                         mebibytes.getFirst(),

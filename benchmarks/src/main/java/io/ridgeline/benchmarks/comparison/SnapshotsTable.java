@@ -95,18 +95,15 @@ final class SnapshotsTable {
         StringBuilder table =
                 new StringBuilder(
                         """
-                        | events | snapshots | a load takes | times the first row | times the second |
-                        | --- | --- | --- | --- | --- |
+                        | events | snapshots | a load takes | as a multiple of the first row |
+                        | --- | --- | --- | --- |
                         """);
         for (int row = 0; row < rows.size(); row++) {
             double rate = medians.get(row).perSecond();
             table.append(
-                    "| %s | %,.2f ms | %,.1f | %,.1f |%n"
+                    "| %s | %,.2f ms | %,.1f |%n"
                             .formatted(
-                                    rows.get(row),
-                                    1e3 / rate,
-                                    medians.get(0).perSecond() / rate,
-                                    medians.get(1).perSecond() / rate));
+                                    rows.get(row), 1e3 / rate, medians.get(0).perSecond() / rate));
         }
         return table.toString();
     }

@@ -63,7 +63,7 @@ final class TimersTable {
         double withTimers = liveMebibytes("timers", true);
         double withEvents = liveMebibytes("events", false);
         add(
-                "live heap of a node with a million pending timers, to one with a million events",
+                "live heap of a node with a million pending timers, compared with one with a million events",
                 "%.0f MiB",
                 withTimers,
                 withEvents,
@@ -138,7 +138,7 @@ final class TimersTable {
             throw new IOException("a timer has fired %d ms early".formatted(-sorted.getFirst()));
         }
         add(
-                "p99 of the lateness on an idle cluster, to the median",
+                "p99 of the lateness on an idle cluster, compared with the median",
                 "%.0f ms",
                 sorted.get(PUNCTUAL * 99 / 100),
                 sorted.get(PUNCTUAL / 2),
@@ -155,7 +155,7 @@ final class TimersTable {
                         round -> commandsInBacklog(cluster, client, round),
                         _ -> commandsFor(cluster, client, TURN.multipliedBy(2)));
         add(
-                "commands while 100,000 timers are due, which takes %.0f s, to the usual rate"
+                "commands while 100,000 timers are due, which takes %.0f s, compared with the usual rate"
                         .formatted(backlogSeconds / TURNS),
                 "%,.0f/s",
                 medians.getFirst().perSecond(),
