@@ -78,7 +78,8 @@ public record StreamName(String name) {
             case "$all" -> "use the client's methods for $all, such as readAll; it has no metadata";
             case "$streams" -> "list streams with 'ridgeline streams'";
             case "$settings" -> "give users roles and stream prefixes with 'ridgeline user'";
-            default -> "use a name that does not begin with \"$\"; see docs/migrating/kurrentdb.md";
+            default ->
+                    "use a name that does not begin with \"$\"; see docs/reference/kurrentdb-differences.md";
         };
     }
 }
