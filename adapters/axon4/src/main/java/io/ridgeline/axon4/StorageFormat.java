@@ -13,8 +13,8 @@ import org.axonframework.serialization.SerializedObject;
 import org.axonframework.serialization.Serializer;
 import org.jspecify.annotations.Nullable;
 
-/// Converts messages as the README describes. `ridgeline import --from axon-jdbc` writes the same
-/// format.
+/// Converts messages as `docs/reference/axon-and-pekko.md` describes. `ridgeline import --from
+/// axon-jdbc` writes the same format.
 final class StorageFormat {
     static final String IMPORTED_INDEX = "axon-index";
     private static final String AGGREGATE_TYPE = "axon-type";
