@@ -14,7 +14,7 @@ import org.apache.kafka.connect.source.ExactlyOnceSupport;
 import org.apache.kafka.connect.source.SourceConnector;
 
 /// Publishes events to Kafka. It ignores `tasks.max` and runs one task, since one reader keeps the
-/// order. `docs/building/kafka.md` describes its settings and records.
+/// order. `docs/reference/kafka-connector.md` describes its settings and records.
 public final class RidgelineSourceConnector extends SourceConnector {
     private static final Duration VALIDATION_TIMEOUT = Duration.ofSeconds(5);
 

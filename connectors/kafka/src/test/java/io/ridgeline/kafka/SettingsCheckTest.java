@@ -88,7 +88,7 @@ class SettingsCheckTest {
 
     @Test
     void theManualHasEverySetting() throws IOException {
-        assertThat(Files.readString(Path.of("../../docs/building/kafka.md")))
+        assertThat(Files.readString(Path.of("../../docs/reference/kafka-connector.md")))
                 .contains(
                         Settings.definition().names().stream()
                                 .map(name -> "`" + name + "`")

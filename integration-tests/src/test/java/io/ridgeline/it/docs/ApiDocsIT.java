@@ -34,7 +34,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 
-/// Runs the examples of `docs/building/grpc-api.md` in order. Each consists of a method, a request and,
+/// Runs the examples of the references for gRPC in order. Each consists of a method, a request and,
 /// after the arrow, the expected fields of the answer or the expected error code.
 class ApiDocsIT {
     private static final Pattern EXAMPLE =
@@ -54,7 +54,13 @@ class ApiDocsIT {
 
     @TestFactory
     Stream<DynamicTest> examplesReturnTheDocumentedAnswers() throws Exception {
-        Path page = TestEnvironment.root().resolve("docs/building/grpc-api.md");
+        return Stream.concat(
+                examplesOf("docs/reference/grpc-api.md"),
+                examplesOf("docs/reference/grpc-admin.md"));
+    }
+
+    private static Stream<DynamicTest> examplesOf(String name) throws Exception {
+        Path page = TestEnvironment.root().resolve(name);
         Matcher examples = EXAMPLE.matcher(Files.readString(page));
         List<DynamicTest> tests = new ArrayList<>();
         while (examples.find()) {
@@ -68,7 +74,7 @@ class ApiDocsIT {
                             (tests.size() + 1) + " " + method + " --> " + expected,
                             () -> run(descriptor, request, expected)));
         }
-        assertThat(tests).as("examples in " + page).hasSizeGreaterThan(5);
+        assertThat(tests).as("examples in " + page).hasSizeGreaterThan(3);
         return tests.stream();
     }
 

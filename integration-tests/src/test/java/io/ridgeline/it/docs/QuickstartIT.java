@@ -74,17 +74,18 @@ class QuickstartIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"quickstart,java-quickstart", "spring-cart,spring-cart"})
-    void guideQuotesTheExample(String label, String example) throws IOException {
+    @CsvSource({
+        "docs/building/plain-events.md,quickstart,java-quickstart",
+        "docs/building/java-client.md,spring-cart,spring-cart"
+    })
+    void guideQuotesTheExample(String page, String label, String example) throws IOException {
         StringBuilder code = new StringBuilder();
         for (Path source : Example.sources(example)) {
             code.append(withoutIndentation(Files.readString(source)));
         }
         Matcher excerpts =
                 Pattern.compile("```java " + label + "\n(.*?)```", Pattern.DOTALL)
-                        .matcher(
-                                Files.readString(
-                                        TestEnvironment.root().resolve("docs/building/java-client.md")));
+                        .matcher(Files.readString(TestEnvironment.root().resolve(page)));
         List<String> found = new ArrayList<>();
         while (excerpts.find()) {
             found.add(withoutIndentation(excerpts.group(1)));

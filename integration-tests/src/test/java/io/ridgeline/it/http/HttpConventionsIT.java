@@ -292,7 +292,7 @@ class HttpConventionsIT {
     @Tag("ci")
     void theConfigurationInTheManualServesAllNamesAndLargeBodiesBelowASubPath() throws IOException {
         String manual =
-                CodeBlock.of(TestEnvironment.root().resolve("docs/building/http-api.md"), "nginx")
+                CodeBlock.of(TestEnvironment.root().resolve("docs/reference/http-api.md"), "nginx")
                         .replace("127.0.0.1:9000", "127.0.0.1:" + node.managementPort());
         int port = FreePorts.tcp();
         try (Command.Running _ = nginx(port, manual)) {

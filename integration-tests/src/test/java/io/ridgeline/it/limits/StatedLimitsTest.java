@@ -19,7 +19,10 @@ import org.junit.jupiter.api.Test;
 /// caller can fill it.
 class StatedLimitsTest {
     private static final List<String> PAGES =
-            List.of("reference/errors-and-limits.md", "building/consumer-groups.md", "building/schemas.md");
+            List.of(
+                    "reference/errors-and-limits.md",
+                    "reference/consumer-groups.md",
+                    "reference/schemas.md");
 
     private sealed interface Coverage {}
 

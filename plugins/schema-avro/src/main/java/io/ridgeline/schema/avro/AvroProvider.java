@@ -6,7 +6,7 @@ import io.ridgeline.spi.schema.SchemaFormat;
 import io.ridgeline.spi.schema.SchemaFormatProvider;
 import java.util.List;
 
-/// The format `avro`: Apache Avro. `docs/building/schemas.md` has its limits and its rules for
+/// The format `avro`: Apache Avro. `docs/reference/schemas.md` has its limits and its rules for
 /// compatibility.
 public final class AvroProvider implements SchemaFormatProvider {
     /// For the service loader.

@@ -19,7 +19,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// Decides whether a reader's schema accepts all documents of a writer's schema, by the rules in
-/// `docs/building/schemas.md`. A keyword without a rule must not change.
+/// `docs/reference/schemas.md`. A keyword without a rule must not change.
 final class JsonCompatibility {
     private static final int COMPARISONS_MAX = 100_000;
     private static final int ALTERNATIVES_DEPTH_MAX = 64;

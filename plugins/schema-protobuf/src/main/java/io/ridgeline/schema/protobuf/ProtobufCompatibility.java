@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /// Decides whether a reader's message can be parsed from the data of a writer's message without
-/// changing a value, by the rules in `docs/building/schemas.md`.
+/// changing a value, by the rules in `docs/reference/schemas.md`.
 final class ProtobufCompatibility {
     private static final int COMPARISONS_MAX = 100_000;
 

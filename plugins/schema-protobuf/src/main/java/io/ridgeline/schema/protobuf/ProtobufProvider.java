@@ -6,8 +6,8 @@ import io.ridgeline.spi.schema.SchemaFormat;
 import io.ridgeline.spi.schema.SchemaFormatProvider;
 import java.util.List;
 
-/// The format `protobuf`: Protocol Buffers. `docs/building/schemas.md` has its limits and its rules for
-/// compatibility.
+/// The format `protobuf`: Protocol Buffers. `docs/reference/schemas.md` has its limits and its
+/// rules for compatibility.
 public final class ProtobufProvider implements SchemaFormatProvider {
     /// For the service loader.
     public ProtobufProvider() {}

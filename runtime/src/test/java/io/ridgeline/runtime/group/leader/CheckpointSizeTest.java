@@ -25,7 +25,7 @@ import java.util.UUID;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/// Pins the sizes in `docs/building/consumer-groups.md` (G10).
+/// Pins the sizes in `docs/reference/consumer-groups.md` (G10).
 class CheckpointSizeTest implements GroupLeader.Host {
     private static final long NOW_MICROS = 1_800_000_000_000_000L;
     private static final long NOW = Ordinals.atMicros(NOW_MICROS);
