@@ -20,6 +20,7 @@ spec:
         app.kubernetes.io/name: ridgeline
     spec:
       automountServiceAccountToken: false
+      enableServiceLinks: false
       terminationGracePeriodSeconds: 60
       securityContext:
         runAsNonRoot: true

@@ -1,11 +1,8 @@
 package io.ridgeline.it.process;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
 import io.ridgeline.cli.backup.store.S3Clients;
 import io.ridgeline.spi.tck.FreePorts;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -20,9 +17,6 @@ public final class S3Server implements AutoCloseable {
     public static final String BUCKET = "backups";
     public static final String PASSWORD = "only-for-this-test";
 
-    /// Installed by `.ci/prepare-s3`.
-    private static final Path MINIO = TestEnvironment.root().resolve("target/s3/bin/minio");
-
     private static final String USER = "tester";
 
     private final int port = FreePorts.tcp();
@@ -32,7 +26,7 @@ public final class S3Server implements AutoCloseable {
         process =
                 Command.of(
                                 folder,
-                                MINIO.toString(),
+                                TestEnvironment.toolOrSkip("s3", "minio").toString(),
                                 "server",
                                 "--quiet",
                                 "--address",
@@ -51,7 +45,6 @@ public final class S3Server implements AutoCloseable {
     /// Starts a server that stores its objects in a folder, or skips the test if it is not
     /// installed.
     public static S3Server startOrSkip(Path folder) {
-        assumeTrue(Files.isExecutable(MINIO), "run .ci/prepare-s3 first");
         S3Server server = new S3Server(folder);
         try (S3Client s3 = client(server.port)) {
             Awaitility.await()

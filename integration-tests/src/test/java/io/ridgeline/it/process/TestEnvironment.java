@@ -49,6 +49,13 @@ public final class TestEnvironment {
         return folder.resolve(name.substring(0, name.length() - ".tar.gz".length()));
     }
 
+    /// {@return a program that `.ci/prepare-NAME` has installed} Skips the test without it.
+    public static Path toolOrSkip(String name, String program) {
+        Path file = root().resolve("target").resolve(name).resolve("bin").resolve(program);
+        assumeTrue(Files.isExecutable(file), "run .ci/prepare-" + name + " first");
+        return file;
+    }
+
     /// {@return whether the nodes run as a native executable, set by `-Dit.executable=`}
     public static boolean isNative() {
         return !executable().isEmpty();
