@@ -9,6 +9,7 @@ import io.restassured.response.Response;
 import io.restassured.specification.RequestSpecification;
 import io.ridgeline.it.process.CodeBlock;
 import io.ridgeline.it.process.Command;
+import io.ridgeline.it.process.Nginx;
 import io.ridgeline.it.process.Node;
 import io.ridgeline.it.process.Outcome;
 import io.ridgeline.it.process.TestEnvironment;
@@ -21,7 +22,6 @@ import java.net.Socket;
 import java.net.URI;
 import java.net.URLConnection;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -365,30 +365,9 @@ class HttpConventionsIT {
 
     /// @param server the directives of its one server
     private Command.Running nginx(int port, String server) throws IOException {
-        TestEnvironment.assumeInstalled("nginx");
-        Path home = Files.createDirectories(folder.resolve("nginx-" + port));
-        String temporaryFolders =
-                Stream.of("client_body", "proxy", "fastcgi", "uwsgi", "scgi")
-                        .map("%1$s_temp_path %1$s;"::formatted)
-                        .collect(Collectors.joining(" "));
-        Files.writeString(
-                home.resolve("nginx.conf"),
-                """
-                daemon off; master_process off; pid nginx.pid; events {}
-                http {
-                  access_log off; %s
-                  upstream backend_pool { server 127.0.0.1:%d; }
-                  server { listen 127.0.0.1:%d; %s }
-                }
-                """
-                        .formatted(temporaryFolders, node.managementPort(), port, server));
-        Command.Running nginx =
-                Command.of(home, "nginx", "-p", home.toString(), "-e", "stderr", "-c", "nginx.conf")
-                        .start();
-        Awaitility.await()
-                .atMost(PATIENCE)
-                .until(() -> Files.exists(home.resolve("nginx.pid")) || !nginx.process().isAlive());
-        assertThat(nginx.process().isAlive()).as(nginx.err()).isTrue();
-        return nginx;
+        return Nginx.start(
+                folder.resolve("nginx-" + port),
+                "upstream backend_pool { server 127.0.0.1:%d; } server { listen 127.0.0.1:%d; %s }"
+                        .formatted(node.managementPort(), port, server));
     }
 }

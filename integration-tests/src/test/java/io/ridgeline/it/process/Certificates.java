@@ -52,6 +52,16 @@ public final class Certificates {
                 .with("ridgeline.tls.reload", "1s");
     }
 
+    /// {@return the certificate of the node}
+    public Path certificate() {
+        return files.certFile();
+    }
+
+    /// {@return the private key of the node}
+    public Path key() {
+        return files.keyFile();
+    }
+
     /// {@return what clients verify the node with}
     public Path authority() {
         return files.trustFile();

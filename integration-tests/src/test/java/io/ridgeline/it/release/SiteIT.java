@@ -30,7 +30,8 @@ class SiteIT {
 
     private static final Pattern REFERENCE =
             Pattern.compile("<(a|script|link|img)\\b[^>]*? (?:href|src)=\"([^\"#?]+)");
-    private static final Pattern CODE = Pattern.compile("(?s)<(pre|code|script|style)\\b.*?</\\1>");
+    private static final Pattern CODE =
+            Pattern.compile("(?s)<(pre|code|nav|script|style)\\b.*?</\\1>");
     private static final Pattern MARKDOWN =
             Pattern.compile("(?m)```|\\| --- |\\]\\(|^ *(?:- |\\d+\\. )\\S.{0,40}");
 

@@ -63,7 +63,9 @@ class TutorialIT {
             }
         }
         succeeds(
-                shell(project, "diff -r -x target -x README.md . \"$RIDGELINE/examples/tickets\""));
+                shell(
+                        project,
+                        "diff -r -x target -x output -x README.md . \"$RIDGELINE/examples/tickets\""));
         assertThat(succeeds(shell(project, "cat target/surefire-reports/*.txt")))
                 .contains("ShowTest", "TicketsTest", "CheckoutTest")
                 .doesNotContain("Tests run: 0");
