@@ -1,4 +1,4 @@
-# Adds encryption to compose.yaml; see docs/operating/install.md.
+# Adds encryption to compose.yaml; see docs/operating/containers.md.
 #   docker compose -f deploy/compose.yaml -f deploy/compose.tls.yaml up -d
 x-node: &node
   depends_on:

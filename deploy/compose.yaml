@@ -1,4 +1,4 @@
-# Three nodes on one machine, with authentication; see docs/operating/install.md.
+# Three nodes on one machine, with authentication; see docs/operating/containers.md.
 #   docker build -t ridgeline . && docker compose -f deploy/compose.yaml up -d
 name: ridgeline
 

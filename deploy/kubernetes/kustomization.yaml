@@ -1,4 +1,4 @@
-# Three nodes with authentication; docs/operating/install.md describes the Secret that they need.
+# Three nodes with authentication; docs/operating/kubernetes.md describes the Secret that they need.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

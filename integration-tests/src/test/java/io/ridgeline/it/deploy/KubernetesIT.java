@@ -188,7 +188,7 @@ class KubernetesIT {
         Files.setAttribute(path, "unix:gid", (int) group);
     }
 
-    /// Creates the files of the Secret that `docs/operating/install.md` describes.
+    /// Creates the files of the Secret that `docs/operating/kubernetes.md` describes.
     private void createSecret() throws IOException {
         Path secrets = volume("secrets", "rwxr-xr-x");
         Path key = secrets.resolve("cluster.key");

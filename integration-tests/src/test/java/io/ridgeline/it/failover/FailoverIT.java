@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /// Measures how long calls take when a coordinator is killed, and when a cluster starts. The times
-/// are printed for `docs/operating/sick-hosts.md`, but not checked. More rounds:
+/// are printed for `docs/reference/failover.md`, but not checked. More rounds:
 /// `-Dit.failover.rounds=20`.
 @Processes
 class FailoverIT {

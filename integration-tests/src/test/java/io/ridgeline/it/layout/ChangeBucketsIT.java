@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Follows "Change the number of buckets" in `docs/operating/scaling.md`.
+/// Follows `docs/operating/buckets.md`.
 @Tag("ci")
 class ChangeBucketsIT {
     private static final int STREAMS = 40;
