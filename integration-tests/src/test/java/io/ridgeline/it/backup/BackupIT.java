@@ -511,12 +511,11 @@ class BackupIT {
                                 .contains(new String(mark, StandardCharsets.ISO_8859_1)));
     }
 
+    /// Runs a code block of the manual, whose page has the same name.
     private String runbook(String block, LocalCluster cluster, Instant time) {
+        Path page = TestEnvironment.root().resolve("docs/operating/" + block + ".md");
         String commands =
-                CodeBlock.of(
-                                TestEnvironment.root().resolve("docs/operating/backup.md"),
-                                "sh " + block)
-                        .replace("2026-03-01T18:00:00Z", time.toString());
+                CodeBlock.of(page, "sh " + block).replace("2026-03-01T18:00:00Z", time.toString());
         return succeeded(
                         Command.fromManual(
                                         folder,
