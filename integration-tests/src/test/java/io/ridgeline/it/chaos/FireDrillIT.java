@@ -42,10 +42,10 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// The fire drill: five nodes under load suffer one fault after the other, and only the commands of
-/// `docs/operating/repair.md` repair them. No acknowledged event is lost, except those that
-/// `recover` has announced. `integration-tests/fire-drill` runs it, and prints the commands with
-/// their output.
+/// The fire drill: five nodes under load suffer one fault after the other, and only the remedies
+/// that `docs/operating/repair.md` lists repair them. No acknowledged event is lost, except those
+/// that `recover` has announced. `integration-tests/fire-drill` runs it, and prints the commands
+/// with their output.
 @Tag("long")
 @Processes
 class FireDrillIT {

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The only node that survives has missed a split, and the others return after its recovery (E13).
-/// Follows `docs/operating/repair.md`.
+/// Follows `docs/reference/recovery.md`.
 @Tag("long")
 class SplitRecoveryIT {
     private static final String STREAM = "account-1";
