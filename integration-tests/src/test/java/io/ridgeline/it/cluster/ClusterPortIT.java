@@ -55,7 +55,7 @@ class ClusterPortIT {
     private static final int STRANGERS = 20;
     private static final int SILENT = 3_000;
 
-    /// The limit that `docs/operating/security.md` mentions.
+    /// The limit that `docs/reference/threats.md` mentions.
     private static final int CONNECTIONS_MAX = 256;
 
     private static final int MEMBER_CONNECTIONS_MAX = 4;
