@@ -1,4 +1,4 @@
-/// A test of the whole product against a model; see `docs/internals/testing.md`.
+/// A test of the whole product against a model; see `docs/internals/system-tests.md`.
 @NullMarked
 package io.ridgeline.it.modelbased;
 
