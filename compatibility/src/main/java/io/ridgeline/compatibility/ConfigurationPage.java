@@ -44,7 +44,7 @@ final class ConfigurationPage {
             | `RIDGELINE_JAVA_OPTS` |  | More options for the JVM, separated by spaces. |
             | `RIDGELINE_EXECUTABLE` |  | A native executable of the server, which runs nodes instead of a JVM. |
             | `RIDGELINE_BUILD` |  | In a checkout, `always` builds before every command. |
-            | `RIDGELINE_CACHES` | `background` | How missing [start-up caches](../operating/install.md#start-up-caches) are created: `background`, `wait` or `off`. |
+            | `RIDGELINE_CACHES` | `background` | How missing [start-up caches](installation.md#start-up-caches) are created: `background`, `wait` or `off`. |
             | `RIDGELINE_SERVER` | `localhost:8080` | The addresses that client commands connect to, separated by commas. |
             | `RIDGELINE_CA` |  | The file, in PEM, of the authority by which client commands verify servers. |
             | `RIDGELINE_TOKEN` |  | The token with which client commands log in. |

@@ -2,8 +2,10 @@ package io.ridgeline.it.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ridgeline.it.process.Cli;
 import io.ridgeline.it.process.CodeBlock;
 import io.ridgeline.it.process.Command;
+import io.ridgeline.it.process.Node;
 import io.ridgeline.it.process.Outcome;
 import io.ridgeline.it.process.TestEnvironment;
 import io.ridgeline.spi.tck.FreePorts;
@@ -45,6 +47,27 @@ class ReadmeTourIT {
                             "\"lastVersion\":0",
                             "\"data\":{\"total\": 12}",
                             "order-1 @0  OrderPlaced");
+        }
+    }
+
+    @Test
+    void theApplicationOfTheReadmeWorks() throws IOException {
+        Path folder = TestEnvironment.folder(ReadmeTourIT.class, "application");
+        String code = CodeBlock.of(TestEnvironment.root().resolve("README.md"), "java application");
+        try (Node node = Node.on(folder.resolve("data")).start()) {
+            Files.writeString(
+                    folder.resolve("Shop.java"),
+                    "import io.ridgeline.client.*; import io.ridgeline.client.typed.*;\n"
+                            + code.replace("var client", "void main() { var client").replace("8080", "" + node.port())
+                            + "\nclient.close(); }");
+            String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+
+            Outcome outcome = Command.of(folder, java, "-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path"), "Shop.java").run(Duration.ofMinutes(3));
+
+            assertThat(outcome.exit()).as("%s", outcome).isZero();
+            assertThat(Cli.inThisJvm(folder, node.port()).lines("read", "--stream", "cart-7"))
+                    .extracting(event -> event.get("type").asText())
+                    .containsExactly("ItemAdded", "CheckedOut");
         }
     }
 
