@@ -1,7 +1,7 @@
 package io.ridgeline.client;
 
-/// The reason why a call failed. The names are those of the API; the last three codes come only
-/// from the client.
+/// The reason why a call failed. The names are those of the gRPC API, except for [#UNAVAILABLE],
+/// [#CANCELLED] and [#UNRECOGNIZED], which come only from the client.
 ///
 /// This type may grow in later releases. Give a `switch` over it a `default` branch that decides by
 /// [RidgelineException#outcome].
@@ -15,7 +15,7 @@ public enum ErrorCode {
     INVALID_REQUEST,
     /// The request exceeds a limit of the server. Detail: `limit`.
     TOO_LARGE,
-    /// There is no such event or partition.
+    /// The event, partition, consumer group or other object that the request names does not exist.
     NOT_FOUND,
     /// The node does not coordinate the partition. Detail: `coordinator`.
     NOT_COORDINATOR,
@@ -51,8 +51,8 @@ public enum ErrorCode {
     UNAUTHENTICATED,
     /// The client's user has no role for the call, or no access to the stream. Detail: `stream`.
     PERMISSION_DENIED,
-    /// The state of the partition does not allow the operator's command. The message tells what to
-    /// do first.
+    /// The state of the partition, the group or the cluster does not allow the command. The message
+    /// says what to do first.
     COMMAND_REFUSED,
     /// After the operator's command, partitions would have fewer replicas than configured. Add a
     /// node first.
@@ -70,13 +70,14 @@ public enum ErrorCode {
     /// A transaction over several keys has kept the partition key locked.
     LOCKED,
     /// The data of an event does not match its schema, or the schema is not registered. The details
-    /// `id`, `type` and `schema_id` name them.
+    /// `id`, `type` and `schema_id` name the event and the schema.
     SCHEMA_MISMATCH,
     /// A new schema lacks the [Compatibility] that its event type needs.
     SCHEMA_INCOMPATIBLE,
     /// No server could be reached, or the connection was lost.
     UNAVAILABLE,
-    /// The client was closed, or an earlier transaction of an [Appender] failed.
+    /// The client was closed, the waiting thread was interrupted, or an earlier transaction of an
+    /// [Appender] failed.
     CANCELLED,
     /// The server's answer is malformed, or unknown to this version of the client.
     UNRECOGNIZED,

@@ -2,7 +2,8 @@ package io.ridgeline.client;
 
 import io.ridgeline.client.internal.Failure;
 
-/// There is no such event or partition.
+/// The event, partition, consumer group, schema or other object that the request names does not
+/// exist.
 public final class NotFoundException extends RidgelineException {
     NotFoundException(Failure failure) {
         super(failure);

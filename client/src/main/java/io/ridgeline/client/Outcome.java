@@ -4,9 +4,9 @@ package io.ridgeline.client;
 ///
 /// This type will not grow, so a `switch` over it needs no `default` branch.
 public enum Outcome {
-    /// It had none, and never will have.
+    /// The call had no effect, and never will have.
     NOTHING_HAPPENED,
-    /// It may have taken effect, or may yet do so. Repeating it with the same event ids and
+    /// The call may have taken effect, or may yet do so. Repeating it with the same event ids and
     /// partition key is safe: it takes effect once, and the repeat gives the first result.
     UNKNOWN
 }

@@ -7,17 +7,22 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 
-/// A failed call. The subclass tells what to do, and [#outcome] whether a write may have taken
-/// effect. The client has already retried where this is safe.
+/// The base class of the exceptions for failed calls. The subclass says what to do, and [#outcome]
+/// says whether a write may have taken effect. The client has already retried where this is safe.
 ///
 /// | subclass | what to do |
 /// | --- | --- |
-/// | [VersionConflictException], [QueryConflictException], [EventIdConflictException] | read again, and decide again |
+/// | [VersionConflictException], [QueryConflictException] | read again, and decide again |
+/// | [EventIdConflictException] | correct how you create the event ids |
 /// | [InvalidRequestException], [NotFoundException] | correct the request |
 /// | [AccessDeniedException] | check the token, or ask the operator for the right |
-/// | [RefusedException] | try later: nothing happened |
+/// | [RefusedException] | nothing happened: try again later, if the [code][#code] allows it |
 /// | [IndeterminateException] | repeat with the same event ids |
 /// | [ServerFaultException] | tell the operator |
+///
+/// Trying again does not help with every [RefusedException]. Some codes, such as
+/// [ErrorCode#STREAM_DELETED], [ErrorCode#WRONG_CLUSTER] and [ErrorCode#UPGRADE_REQUIRED], need
+/// another remedy.
 ///
 /// This type may grow in later releases. Catch this class after its subclasses, and give a `switch`
 /// over it a `default` branch that decides by [#outcome].
@@ -123,13 +128,13 @@ public abstract sealed class RidgelineException extends RuntimeException
         return failure;
     }
 
-    /// {@return a message for people}
+    /// {@return a human-readable description of the failure}
     @Override
     public final String getMessage() {
         return failure.message();
     }
 
-    /// {@return the reason}
+    /// {@return the error code, which names the reason for the failure}
     public final ErrorCode code() {
         return failure.code();
     }
@@ -139,7 +144,8 @@ public abstract sealed class RidgelineException extends RuntimeException
         return failure.outcome();
     }
 
-    /// {@return details for programs, by the names that the API documents}
+    /// {@return machine-readable details of the failure, under the names that the gRPC API
+    /// documents}
     public final Map<String, String> details() {
         return failure.details();
     }

@@ -23,7 +23,7 @@ public final class UpcastException extends RuntimeException {
         return event;
     }
 
-    /// {@return the schema whose step is missing or has failed}
+    /// {@return the id of the schema from which the upcasting step is missing or has failed}
     public int fromSchemaId() {
         return fromSchemaId;
     }

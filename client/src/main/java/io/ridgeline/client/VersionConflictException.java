@@ -8,12 +8,13 @@ public final class VersionConflictException extends RidgelineException {
         super(failure);
     }
 
-    /// {@return the stream}
+    /// {@return the stream whose condition did not hold}
     public String stream() {
         return details().getOrDefault("stream", "");
     }
 
-    /// {@return the expected version, in the server's words}
+    /// {@return the condition that did not hold, as text: a version, or a word such as `none` or
+    /// `exists`}
     public String expected() {
         return details().getOrDefault("expected", "");
     }
