@@ -1,6 +1,6 @@
 package io.ridgeline.client;
 
-/// The state that follows from the events of a stream.
+/// The state of an aggregate, built from the events of its stream, and the version of that stream.
 ///
 /// @param <S> the type of the state
 /// @param state the result of all events up to the version

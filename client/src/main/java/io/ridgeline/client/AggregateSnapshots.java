@@ -44,7 +44,7 @@ final class AggregateSnapshots<S> {
 
     /// Begins to store a state if its number of events has passed a multiple of the interval.
     ///
-    /// @param previousVersion that of the state from which this one was built
+    /// @param previousVersion the version of the state from which this one was built
     void storeIfDue(Source.OneStream subject, long previousVersion, KnownAggregate<S> known) {
         KnownAggregate.LastEvent last = known.last();
         if (isDenied

@@ -17,11 +17,11 @@ import org.jspecify.annotations.Nullable;
 /// accounts.execute("account-alice", account -> List.of(account.withdraw(30)));
 /// ```
 ///
-/// The states that were used last stay in memory, so a command on one of them takes a single round
-/// trip. An outdated state does no harm: its append conflicts, and a refusal counts only after a
-/// linearizable read has found no newer events. The next command or load also notices an erasure, a
-/// trim or a skipped event, and reads the stream again. So it does if a restore or a repair has
-/// replaced its events.
+/// The most recently used states stay in memory, so a command on one of them takes a single round
+/// trip. An outdated state does no harm: its append conflicts, and an exception from a decision is
+/// passed on only after a linearizable read has found no newer events. The next command or load
+/// also notices an erasure, a trim, a skipped event, and events that a restore or a repair has
+/// replaced. It then reads the stream again.
 ///
 /// Thread-safe; keep one for the whole application. Its commands on the same stream run one after
 /// the other, so they do not conflict with each other. All methods block.
@@ -59,18 +59,20 @@ public final class Aggregates<S> {
         this.command = command;
     }
 
-    /// {@return a view with the same cache, whose events get ids that follow from that of a
-    /// command} The command can then be repeated after an [IndeterminateException] or a restart,
-    /// and takes effect once. A repeat succeeds with the latest state, even if its decision
-    /// differs.
+    /// {@return a view of these aggregates that makes one command idempotent} The view shares the
+    /// cache, and derives the ids of new events from the id of the command. The command can then be
+    /// repeated after an [IndeterminateException] or a restart, and takes effect once. A repeat
+    /// succeeds with the latest state, even if its decision differs. By default, commands have no
+    /// id.
     ///
     /// @param id unique among the commands on a stream, such as a request's `Idempotency-Key`
-    /// @throws IllegalArgumentException if it is blank
+    /// @throws IllegalArgumentException if the id is blank
     public Aggregates<S> withCommandId(String id) {
         return new Aggregates<>(this, new CommandId(id));
     }
 
-    /// Loads a stream under its [default key][Builder#partitionKey], like [#load(String, String)].
+    /// Loads the latest state of a stream under its [default partition key][Builder#partitionKey].
+    /// Blocks. See [#load(String, String)] for the guarantees and exceptions.
     ///
     /// @param stream the stream
     /// @return its state and version
@@ -78,10 +80,11 @@ public final class Aggregates<S> {
         return load(stream, "");
     }
 
-    /// Loads a stream. It reads only the events that the cache lacks.
+    /// Loads the latest state of a stream. Blocks, and reads only the events that the cache lacks.
     ///
     /// @param stream the stream
-    /// @param partitionKey the key that it is written with; empty for the default
+    /// @param partitionKey the partition key of the stream; empty for the
+    ///   [default][Builder#partitionKey]
     /// @return the state after all events that anyone had successfully appended before the call
     /// @throws IllegalStateException if a trim has deleted events of the state, see
     ///   [Builder#allowTrimmed]
@@ -103,8 +106,9 @@ public final class Aggregates<S> {
         return (Source.OneStream) Source.stream(stream, key);
     }
 
-    /// Runs a command on a stream under its [default key][Builder#partitionKey], like
-    /// [#execute(String, String, Function)].
+    /// Runs a command on a stream under its [default partition key][Builder#partitionKey]: loads
+    /// the state, decides, and appends the new events. Blocks, and decides again after a conflict.
+    /// See [#execute(String, String, Function)] for the exceptions.
     ///
     /// @param stream the stream
     /// @param decide returns the events to append, or throws an exception to refuse the command
@@ -113,11 +117,14 @@ public final class Aggregates<S> {
         return execute(stream, "", decide);
     }
 
-    /// Runs a command. Events without a time get that of the client's
-    /// [clock][RidgelineClient#useClock], so that the new state is the same as after a read.
+    /// Runs a command on a stream: loads the state, decides, and appends the new events. Blocks,
+    /// and decides again after a conflict. Events without a creation time get the time of the
+    /// client's [clock][RidgelineClient#useClock], so that the new state is the same as after a
+    /// read.
     ///
     /// @param stream the stream
-    /// @param partitionKey the key that it is written with; empty for the default
+    /// @param partitionKey the partition key of the stream; empty for the
+    ///   [default][Builder#partitionKey]
     /// @param decide returns the events to append, possibly none, or throws an exception to refuse
     ///   the command, which this method passes on. It may be called several times, so it must have
     ///   no side effects
@@ -136,20 +143,22 @@ public final class Aggregates<S> {
                 command);
     }
 
-    /// Runs a command on a stream under its [default key][Builder#partitionKey], like
-    /// [#executeWithTimers(String, String, Function)].
+    /// Runs a command that appends events and sets or cancels timers, on a stream under its
+    /// [default partition key][Builder#partitionKey]. Blocks. See [#executeWithTimers(String,
+    /// String, Function)] for conflicts and repeats.
     ///
     /// @return the new state and events
     public CommandResult<S> executeWithTimers(String stream, Function<S, EventsAndTimers> decide) {
         return executeWithTimers(stream, "", decide);
     }
 
-    /// Runs a command that also sets or cancels timers of its stream, like [#execute(String,
-    /// String, Function)]. If a timer fires before the append, the command decides again. A repeat
+    /// Runs a command that appends events to a stream and sets or cancels its timers, in one
+    /// transaction. Blocks. If a timer fires before the append, the command decides again. A repeat
     /// of a command with an [id][#withCommandId] changes no timer, even if the command has no
-    /// events.
+    /// events. See [#execute(String, String, Function)] for conflicts and exceptions.
     ///
-    /// @param partitionKey the key that the stream is written with; empty for the default
+    /// @param partitionKey the partition key of the stream; empty for the
+    ///   [default][Builder#partitionKey]
     /// @return the new state and events
     public CommandResult<S> executeWithTimers(
             String stream, String partitionKey, Function<S, EventsAndTimers> decide) {
@@ -164,7 +173,7 @@ public final class Aggregates<S> {
         }
     }
 
-    /// Forgets all states, so that the next commands read their streams again.
+    /// Removes all states from the cache, so that the next commands read their streams again.
     public void clearCache() {
         states.clearCache();
     }
@@ -290,7 +299,7 @@ public final class Aggregates<S> {
             return this;
         }
 
-        /// Limits the number of states in memory. The default is 10,000.
+        /// Sets the maximum number of states in the cache. The default is 10,000.
         ///
         /// @param count 0 to read the whole stream for each command
         public Builder<S> cacheSize(int count) {
@@ -301,8 +310,9 @@ public final class Aggregates<S> {
             return this;
         }
 
-        /// Limits the appends of a command that meets conflicts. The default is 20, with random
-        /// pauses of up to 0.1 s.
+        /// Sets how many times a command tries to append before it fails with a
+        /// [VersionConflictException]. The default is 20, with random pauses of up to 0.1 s between
+        /// attempts.
         ///
         /// @param count at least 1. An outdated state in the cache takes one attempt
         public Builder<S> attemptsMax(int count) {
@@ -310,27 +320,30 @@ public final class Aggregates<S> {
             return this;
         }
 
-        /// Builds states from the events that a trim has left, which suits streams that are trimmed
-        /// up to an event with their whole state. Otherwise, a stream that lacks events is refused.
+        /// Allows streams whose oldest events are trimmed, and builds their states from the
+        /// remaining events. This suits streams that are trimmed up to an event with their whole
+        /// state. By default, such a stream fails with a [MissingEventsException].
         public Builder<S> allowTrimmed() {
             allowsTrimmed = true;
             return this;
         }
 
-        /// Refuses a stream with a skipped or erased event, with a [MissingEventsException].
-        /// Otherwise, states are built without such events.
+        /// Makes loads and commands fail with a [MissingEventsException] if the stream has a
+        /// skipped or erased event. By default, states are built without such events.
         public Builder<S> refusePlaceholders() {
             refusesPlaceholders = true;
             return this;
         }
 
-        /// Stores the state of long streams in the cluster from time to time, so that a load reads
-        /// only the events since then. Snapshots are a cache, and never replace trimmed events: one
-        /// is not used after an erasure, a trim or a skip in its stream, if its last event was
-        /// replaced, or if it does not decode to the stored state. An erasure of any event of the
-        /// stream erases them, and a trim deletes them.
+        /// Enables snapshots: the state of a long stream is stored in the cluster from time to
+        /// time, so that a load reads only the later events. By default, there are none.
         ///
-        /// They are stored in the background. A failure is logged, and fails no command.
+        /// Snapshots are a cache, and never replace trimmed events. A snapshot is not used after an
+        /// erasure, a trim or a skip in its stream, if its last event was replaced, or if it does
+        /// not decode to the stored state. Erasing any event of a stream erases its snapshots, and
+        /// a trim deletes them.
+        ///
+        /// Snapshots are stored in the background. A failure is logged, and fails no command.
         ///
         /// @param format names the encoding and its version, such as `cart-2`. Change it whenever
         ///   the state or the way to build it changes: snapshots of other formats are not used
@@ -345,7 +358,8 @@ public final class Aggregates<S> {
             return this;
         }
 
-        /// Sets the number of events from one of the [#snapshots] to the next. The default is 100.
+        /// Sets the number of events between two [snapshots][#snapshots] of a stream. The default
+        /// is 100.
         ///
         /// @param events at least 1
         public Builder<S> snapshotEvery(int events) {

@@ -82,17 +82,18 @@ public final class Append {
         this.partitionKey = Slots.keyOfSubject(stream);
     }
 
-    /// Sets the partition key, which is the stream by default. All streams of a transaction must
-    /// share it. Streams with the same name but different keys are different streams.
+    /// Sets the partition key, which is the name of the first stream by default. All streams of a
+    /// transaction must share it. Streams with the same name but different keys are different
+    /// streams.
     ///
-    /// @param key 1 to 512 bytes of UTF-8; empty for the stream
+    /// @param key 1 to 512 bytes of UTF-8; empty for the default
     public Append partitionKey(String key) {
         partitionKey = key.isEmpty() ? Slots.keyOfSubject(firstStream) : key;
         return this;
     }
 
-    /// Switches to another stream for the conditions, events and timers that follow. Needs a
-    /// [#partitionKey].
+    /// Switches to another stream for the conditions, events and timers that follow. A transaction
+    /// that writes to several streams needs a [#partitionKey].
     ///
     /// @param other the stream
     public Append stream(String other) {
@@ -101,8 +102,9 @@ public final class Append {
         return this;
     }
 
-    /// Sets a condition on the current stream, which need not get an event. Without a condition,
-    /// the stream can have any version.
+    /// Sets the expected version or state of the current stream, even if the transaction adds no
+    /// event to it. If the condition does not hold, the append fails with a
+    /// [VersionConflictException]. By default, the stream can have any version.
     ///
     /// @param expect the condition
     public Append expect(Expect expect) {
@@ -110,10 +112,10 @@ public final class Append {
         return this;
     }
 
-    /// Adds the condition that the partition key has no event after a position that matches a
-    /// query. Trimmed events do not count.
+    /// Adds the condition that no event of the partition key matches a query after a position.
+    /// Trimmed events do not count.
     ///
-    /// Otherwise the append fails with a [QueryConflictException]. It fails with
+    /// If an event matches, the append fails with a [QueryConflictException]. It fails with
     /// [ErrorCode#CONDITION_TOO_WIDE] if the server would have to examine more than about 10,000
     /// events, and with [ErrorCode#POSITION_INVALID] if the position is from elsewhere, such as a
     /// read of another partition key.
@@ -175,28 +177,30 @@ public final class Append {
         return this;
     }
 
-    /// Sets a timer of the current stream, like [TimerChange#at].
+    /// Sets a timer that appends an event to the current stream at a given time. See
+    /// [TimerChange#at] for the range of the time.
     ///
     /// @param type the type of the event that it appends
     public Append timer(String name, Instant dueAt, String type) {
         return timer(TimerChange.at(name, dueAt, type));
     }
 
-    /// Sets a timer of the current stream, like [TimerChange#after].
+    /// Sets a timer that appends an event to the current stream after a delay, which counts from
+    /// this append. See [TimerChange#after] for the range of the delay.
     ///
     /// @param type the type of the event that it appends
     public Append timer(String name, Duration delay, String type) {
         return timer(TimerChange.after(name, delay, type));
     }
 
-    /// Cancels a timer of the current stream. That also succeeds if there is none.
+    /// Cancels a timer of the current stream. The append also succeeds if there is no such timer.
     public Append cancelTimer(String name) {
         return timer(TimerChange.cancel(name));
     }
 
-    /// Sets or cancels a timer of the current stream, which leaves its version alone. The
-    /// transaction needs no events, unless it is a part of an [AppendAcross]. Before all nodes know
-    /// timers, it fails with [ErrorCode#UPGRADE_REQUIRED].
+    /// Sets or cancels a timer of the current stream, without changing the stream's version. The
+    /// transaction needs no events, unless it is a part of an [AppendAcross]. It fails with
+    /// [ErrorCode#UPGRADE_REQUIRED] until all nodes support timers.
     ///
     /// @param change at most one for each timer
     public Append timer(TimerChange change) {
@@ -205,9 +209,9 @@ public final class Append {
         return this;
     }
 
-    /// Places the events after one that another client has written or read, in the [cluster
-    /// order][Read#ordered]. The events that this client has written or read need no such call. Of
-    /// several calls, the highest ordinal counts.
+    /// Places the new events after a given event in the [cluster order][Read#ordered]. Use it for
+    /// an event that another client has written or read; the events that this client has seen need
+    /// no such call. If it is called several times, the highest ordinal counts.
     ///
     /// @param ordinal a [RecordedEvent#ordinal] or [AppendResult#lastOrdinal] of this cluster; one
     ///   that lies more than a minute in the future is refused
@@ -236,7 +240,8 @@ public final class Append {
         return this;
     }
 
-    /// Passes the values of vendors on to the spans of the [trace][#traceparent].
+    /// Sets the vendor-specific trace state, which nodes pass on to the spans of the
+    /// [trace][#traceparent].
     ///
     /// @param header like the header `tracestate` of W3C Trace Context; members beyond 512
     ///   characters are left out
@@ -293,7 +298,8 @@ public final class Append {
         return List.copyOf(events);
     }
 
-    /// {@return the partition key}
+    /// {@return the partition key of the transaction, which is the name of its first stream by
+    /// default}
     public String partitionKey() {
         return partitionKey == null ? firstStream : partitionKey;
     }

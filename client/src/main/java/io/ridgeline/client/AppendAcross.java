@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// ```
 ///
 /// It takes several times as long as an ordinary append, and locks its keys meanwhile. It is safe
-/// to send the same object again: it takes effect once. A part can have timers only beside events.
+/// to send the same object again: it takes effect once. A part with timers must also have an event.
 /// Thread-safe.
 public final class AppendAcross {
     private final FeedFactory feeds;
@@ -35,9 +35,9 @@ public final class AppendAcross {
     /// The result of a transaction that took effect.
     ///
     /// @param parts the results of the parts with events, in their order
-    /// @param position other clients see all parts if they pass it to [Read#atLeast]
+    /// @param position the position that other clients can pass to [Read#atLeast] to see all parts
     public record Result(List<AppendResult> parts, Position position) {
-        /// Copies the list.
+        /// Creates a result with an unmodifiable copy of the list.
         public Result {
             parts = List.copyOf(parts);
         }
@@ -65,7 +65,9 @@ public final class AppendAcross {
                         .build();
     }
 
-    /// Places all parts after an event, like [Append#after].
+    /// Places the events of all parts after a given event in the [cluster order][Read#ordered()],
+    /// such as one that another client has written or read. See [Append#after] for the valid
+    /// ordinals.
     ///
     /// @throws IllegalArgumentException if the ordinal is negative
     public AppendAcross after(long ordinal) {
@@ -73,8 +75,12 @@ public final class AppendAcross {
         return this;
     }
 
-    /// Sends the transaction and waits until all parts are on stable storage. Fails like
-    /// [Append#send].
+    /// Sends the transaction and waits until all parts are on stable storage.
+    ///
+    /// @throws VersionConflictException if a stream does not have the expected version
+    /// @throws QueryConflictException if an event matches a query
+    /// @throws IndeterminateException if the outcome is unknown: send the same object again
+    /// @throws RidgelineException if it failed for another reason
     public Result send() {
         return RidgelineException.await(sendAsync(), Append.INTERRUPTED);
     }

@@ -85,7 +85,8 @@ public final class AppendResult {
                 .toList();
     }
 
-    /// {@return the version of the last event in its stream}
+    /// {@return the version of the last event that was appended to the stream} If the append wrote
+    /// to several streams, this is the last version of the last entry in [#streams].
     ///
     /// @throws IllegalStateException if the append had only timers
     public long lastVersion() {
@@ -101,8 +102,8 @@ public final class AppendResult {
         return append.eventIds();
     }
 
-    /// {@return whether an earlier attempt had already succeeded} The other values are then those
-    /// of that attempt.
+    /// {@return whether an earlier attempt of this append had already succeeded} The result then
+    /// has the position and versions of that attempt.
     public boolean isDuplicate() {
         return response().getDuplicate();
     }

@@ -37,10 +37,10 @@ public final class Appender implements AutoCloseable {
         this.recovery = recovery;
     }
 
-    /// Decides how to continue after a transaction has failed.
+    /// Decides how an [Appender] continues after a transaction has failed.
     @FunctionalInterface
     public interface Recovery {
-        /// Stops the appender.
+        /// The recovery that stops the appender at the first failure.
         Recovery NONE = (append, failure) -> CompletableFuture.failedStage(failure);
 
         /// Returns the transactions that replace the failed one, before any that were added behind
@@ -53,8 +53,8 @@ public final class Appender implements AutoCloseable {
         CompletionStage<List<Append>> recover(Append append, RidgelineException failure);
     }
 
-    /// Adds a transaction. Waits while too many are in flight. Failures show in later calls: see
-    /// [#flush].
+    /// Queues a transaction for sending. Blocks while too many are in flight. If the transaction
+    /// fails, a later call, such as [#flush], throws the failure.
     ///
     /// @param append must not be changed afterwards
     /// @throws RidgelineException if a transaction has failed
@@ -62,7 +62,8 @@ public final class Appender implements AutoCloseable {
         enqueue(append);
     }
 
-    /// Adds a transaction like [#add], and returns its result.
+    /// Queues a transaction for sending, and returns a future for its result. Blocks while too many
+    /// are in flight.
     ///
     /// @param append must not be changed afterwards
     /// @return completes when the transaction took effect, on the client's own thread, so dependent

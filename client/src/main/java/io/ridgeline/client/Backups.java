@@ -26,8 +26,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 
-/// The calls behind `ridgeline backup` and `ridgeline restore`. Needs the role `operator`, and
-/// access to all streams. Thread-safe, with one call at a time for each partition.
+/// Reads and restores the transactions of partitions, for `ridgeline backup` and `ridgeline
+/// restore`. Needs the role `operator`, and access to all streams. Thread-safe, with one call at a
+/// time for each partition.
 ///
 /// All methods block, try other nodes until the timeout of the client, and then throw
 /// [RidgelineException]. They can be repeated safely. Arguments and results are the messages of
@@ -53,7 +54,8 @@ public final class Backups {
         return point(partition, 0);
     }
 
-    /// {@return the end of a partition at a time} It waits until no earlier event can follow.
+    /// {@return the end of a partition at a cut, which is one point in time for all partitions}
+    /// Waits until no earlier event can follow.
     ///
     /// @param partition the number of the partition
     /// @param cut the highest `clock` of the points of all partitions; 0 for the present end
@@ -77,12 +79,12 @@ public final class Backups {
                 calls.askAny(AdminGrpc.getGetBackupPointMethod(), request.build()));
     }
 
-    /// {@return a page with at least one transaction} Fails with [ErrorCode#HISTORY_MISMATCH] if
-    /// the partition was recovered since the point.
+    /// {@return a page of a partition's stored transactions, with at least one} Fails with
+    /// [ErrorCode#HISTORY_MISMATCH] if the partition was recovered since the backup point.
     ///
     /// @param point names the partition and its history
     /// @param fromSequence a sequence in the first transaction
-    /// @param lastSequence no transaction begins after it
+    /// @param lastSequence the highest sequence at which a returned transaction may begin
     public List<StoredTransaction> read(BackupPoint point, long fromSequence, long lastSequence) {
         ReadTransactionsRequest request =
                 ReadTransactionsRequest.newBuilder()
@@ -99,7 +101,7 @@ public final class Backups {
                 .getTransactionsList();
     }
 
-    /// Reads the time marks of all members.
+    /// Reads the time marks of all nodes. A time mark records where a replica ended at some time.
     ///
     /// @param fromMillis the time of the first mark to read, by the name of the node; all marks of
     ///   other nodes are read
@@ -136,9 +138,10 @@ public final class Backups {
         return silent;
     }
 
-    /// Tells all members that a backup is complete, for their metric of its age. Asks each once.
+    /// Tells all nodes that a backup is complete, for the metric of the backup's age. Asks each
+    /// node once.
     ///
-    /// @param time the earliest time of its points
+    /// @param time the earliest time of the backup's points
     /// @return the names of the nodes that have stored the time, sorted
     public List<String> recordBackup(Instant time) {
         RecordBackupRequest request =
@@ -161,7 +164,7 @@ public final class Backups {
     }
 
     /// Begins or resumes the restore of a partition. Fails with [ErrorCode#COMMAND_REFUSED] if the
-    /// partition has been used otherwise.
+    /// partition has already been used for anything else.
     ///
     /// @param request describes the restore
     /// @return the sequence at which to continue

@@ -7,15 +7,15 @@ import io.ridgeline.api.forms.CloudEventJson;
 ///
 /// Needs `com.fasterxml.jackson.core:jackson-core` 2.16 or later, which the client does not bring.
 public final class CloudEvents {
-    /// The media type of one event.
+    /// The media type of a single CloudEvent in JSON.
     public static final String MEDIA_TYPE = CloudEventJson.MEDIA_TYPE;
 
-    /// The media type of a JSON array of events.
+    /// The media type of a JSON array of CloudEvents.
     public static final String BATCH_MEDIA_TYPE = CloudEventJson.BATCH_MEDIA_TYPE;
 
     private CloudEvents() {}
 
-    /// {@return the event as a JSON object in UTF-8, on one line}
+    /// {@return an event as a CloudEvent: a JSON object in UTF-8, on one line}
     ///
     /// An event that was appended as a CloudEvent keeps its attributes. Any other has its `id`,
     /// `type` and `time`, its stream as `subject`, and `/v1/streams/` with the stream as `source`;

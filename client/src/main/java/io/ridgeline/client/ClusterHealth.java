@@ -25,9 +25,9 @@ public final class ClusterHealth {
 
     private final SortedMap<String, Release> releases = new TreeMap<>();
 
-    /// Something that an operator should know about a partition.
+    /// A problem of a partition or of one of its replicas, which an operator should know about.
     ///
-    /// @param partition its number
+    /// @param partition the number of the partition
     /// @param node the node of the affected replica; empty if the whole partition is affected
     /// @param code `UNAVAILABLE`, `FEWER_REPLICAS`, `LOWER_WRITE_QUORUM` or `RECOVERED` for a
     ///   partition; `FENCED`, `STOPPED` or a value of [Replica#degraded] for a replica
@@ -36,7 +36,7 @@ public final class ClusterHealth {
 
     /// A replica as its coordinator sees it.
     ///
-    /// @param degraded why it is no intact, up-to-date copy: `DRAINED`, `SILENT`, `STALLED`,
+    /// @param degraded why it is not an intact, up-to-date copy: `DRAINED`, `SILENT`, `STALLED`,
     ///   `JOINING`, `DAMAGED` or `BEHIND`; empty if it is one
     /// @param missingEntries the number of log entries that it lacks
     /// @param entries the number of entries in the coordinator's log
@@ -67,7 +67,7 @@ public final class ClusterHealth {
     /// {@return the version of Ridgeline that a node runs, such as `0.4.0`; empty if the node has
     /// not answered} All releases up to 0.3 report `0.1.0-SNAPSHOT`.
     ///
-    /// @param node its name
+    /// @param node the name of the node
     public Optional<String> version(String node) {
         return Optional.ofNullable(releases.get(node)).map(Release::version);
     }
@@ -75,7 +75,7 @@ public final class ClusterHealth {
     /// {@return the hash of the commit that a node was built from; empty if the node has not
     /// answered, or does not know it} Releases up to 0.3 do not know it.
     ///
-    /// @param node its name
+    /// @param node the name of the node
     public Optional<String> commit(String node) {
         return Optional.ofNullable(releases.get(node))
                 .map(Release::commit)
@@ -84,7 +84,7 @@ public final class ClusterHealth {
 
     /// {@return the nodes that have reported a replica of a partition, sorted}
     ///
-    /// @param partition its number
+    /// @param partition the number of the partition
     public List<String> nodes(int partition) {
         return List.copyOf(reports(partition).keySet());
     }
@@ -92,7 +92,7 @@ public final class ClusterHealth {
     /// {@return the partitions that a node coordinates according to the reports with the highest
     /// epoch, sorted}
     ///
-    /// @param node its name
+    /// @param node the name of the node
     public List<Integer> coordinatedBy(String node) {
         return reports.keySet().stream()
                 .filter(partition ->
@@ -103,7 +103,8 @@ public final class ClusterHealth {
                 .toList();
     }
 
-    /// {@return a replica; empty if no coordinator has answered, or if it knows no such replica}
+    /// {@return the state of a replica, as its coordinator sees it; empty if no coordinator has
+    /// answered, or if it knows no such replica}
     ///
     /// @param partition the number of its partition
     /// @param node the name of its node
@@ -122,7 +123,7 @@ public final class ClusterHealth {
 
     /// {@return the quorums of a partition; empty if no coordinator has answered}
     ///
-    /// @param partition its number
+    /// @param partition the number of the partition
     public Optional<Quorums> quorums(int partition) {
         return coordinator(partition)
                 .map(report ->
@@ -132,7 +133,8 @@ public final class ClusterHealth {
                                 report.getTakeoverQuorum()));
     }
 
-    /// {@return all findings, sorted by partition; empty if all is well}
+    /// {@return the problems of all partitions and replicas, sorted by partition; empty if all is
+    /// well}
     public List<Finding> findings() {
         List<Finding> findings = new ArrayList<>();
         for (int partition : reports.keySet()) {
@@ -243,7 +245,7 @@ public final class ClusterHealth {
 
     /// {@return the place of the last confirmed event of a partition; empty without a coordinator}
     ///
-    /// @param partition its number
+    /// @param partition the number of the partition
     public Optional<Position.Place> watermark(int partition) {
         return coordinator(partition)
                 .map(report ->

@@ -8,15 +8,16 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/// Records in the metadata of events why they happened. Typed events get this by themselves, and
-/// all others with [RidgelineClient.Builder#correlate] or [#addTo].
+/// Records the cause, the correlation id and the trace context of events in their metadata. Typed
+/// events get these automatically. For other events, use [RidgelineClient.Builder#correlate] or
+/// [#addTo].
 ///
 /// | member | value |
 /// | --- | --- |
 /// | `traceparent` | the thread's W3C trace context in OpenTelemetry, or else that of the cause |
-/// | `tracestate` | the values of vendors in the same context, if it has any |
+/// | `tracestate` | the vendor-specific state of that trace context, if it has any |
 /// | `$causationId` | the id of the cause |
-/// | `$correlationId` | that of the cause, or else the id of the cause |
+/// | `$correlationId` | the correlation id of the cause, or else the id of the cause |
 ///
 /// The *cause* is the event that the thread is handling for a subscription or a group. A handler of
 /// batches, or one that passes its work to another thread, names it with [#causedBy].
@@ -30,7 +31,8 @@ public final class Correlation {
 
     private Correlation() {}
 
-    /// The time during which an event is the cause.
+    /// The scope in which an event is the cause of a thread's appends. [Correlation#causedBy] opens
+    /// it.
     public interface Scope extends AutoCloseable {
         /// Restores the previous cause and trace context. Call it on the thread that began the
         /// scope.
@@ -38,9 +40,10 @@ public final class Correlation {
         void close();
     }
 
-    /// Makes an event the cause on this thread, and continues its trace in OpenTelemetry.
+    /// Makes an event the cause of the events that this thread appends, and continues its trace in
+    /// OpenTelemetry.
     ///
-    /// @return to close after the work
+    /// @return the scope, which must be closed after the work
     public static Scope causedBy(RecordedEvent event) {
         CurrentCause current = CurrentCause.ofThread();
         RecordedEvent outer = current.event;
@@ -54,8 +57,9 @@ public final class Correlation {
         };
     }
 
-    /// {@return the event with the cause and the trace context of this thread} Members that its
-    /// metadata already has stay as they are, and so does metadata that is not a JSON object.
+    /// {@return an event with this thread's cause and trace context added to its metadata} Members
+    /// that the metadata already has stay as they are, and so does metadata that is not a JSON
+    /// object.
     public static EventData addTo(EventData event) {
         RecordedEvent cause = CurrentCause.ofThread().event;
         String trace = Traces.current();
@@ -100,8 +104,8 @@ public final class Correlation {
         return member(members(event), CAUSATION_ID);
     }
 
-    /// {@return the id that an event shares with all its causes and effects} An event that names
-    /// none begins a chain, and the result is its own id.
+    /// {@return the correlation id, which an event shares with all its causes and effects} An event
+    /// without one begins a chain, and the result is its own id.
     public static String correlationId(RecordedEvent event) {
         return correlationId(event, members(event));
     }
@@ -119,8 +123,8 @@ public final class Correlation {
         return member(members, TRACEPARENT).filter(Traces::isValid);
     }
 
-    /// {@return the values of vendors in the trace context of an event; empty if it has none, or no
-    /// valid [#traceparent(RecordedEvent)]}
+    /// {@return the vendor-specific W3C trace state of an event; empty if it has none, or no valid
+    /// [#traceparent(RecordedEvent)]}
     public static Optional<String> tracestate(RecordedEvent event) {
         return tracestate(members(event));
     }

@@ -7,9 +7,9 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Runs commands whose rules span several streams of a partition key: builds a state from the
-/// matches of a query, decides, and appends unless the query has new matches. After a conflict it
-/// reads these, and decides again.
+/// Runs commands whose rules span several streams of a partition key. A command builds a state from
+/// the events that match a query, decides, and appends unless the query has new matches. After a
+/// conflict, it reads the new matches, and decides again.
 ///
 /// ```java
 /// Decisions<Seats> seats = client.key("university").decisions(Seats.NONE, Seats::apply);
@@ -48,8 +48,9 @@ public final class Decisions<S> {
         this.command = command;
     }
 
-    /// {@return a copy with another limit for the attempts of a command that meets conflicts} The
-    /// default is 20, with random pauses of up to 0.1 s.
+    /// {@return a copy that sets how many times a command tries to append before it fails with a
+    /// [QueryConflictException]} The default is 20, with random pauses of up to 0.1 s between
+    /// attempts.
     ///
     /// @param count at least 1
     public Decisions<S> withAttemptsMax(int count) {
@@ -57,25 +58,29 @@ public final class Decisions<S> {
                 client, partitionKey, initial, evolve, new ConflictRetries(count), command);
     }
 
-    /// {@return a copy whose events get ids that follow from that of a command} The command can
-    /// then be repeated after an [IndeterminateException] or a restart, and takes effect once. A
-    /// repeat succeeds with the latest state, even if its decision differs.
+    /// {@return a copy that makes one command idempotent} The copy derives the ids of new events
+    /// from the id of the command. The command can then be repeated after an
+    /// [IndeterminateException] or a restart, and takes effect once. A repeat succeeds with the
+    /// latest state, even if its decision differs. By default, commands have no id.
     ///
     /// @param id unique among the commands on a stream, such as a request's `Idempotency-Key`
-    /// @throws IllegalArgumentException if it is blank
+    /// @throws IllegalArgumentException if the id is blank
     public Decisions<S> withCommandId(String id) {
         return new Decisions<>(client, partitionKey, initial, evolve, retries, new CommandId(id));
     }
 
-    /// {@return the state after all matches that anyone had successfully appended before the call}
+    /// {@return the state built from all events that match a query} Blocks, and includes all events
+    /// that anyone had successfully appended before the call.
     ///
     /// @throws RidgelineException if the read fails
     public S load(Query query) {
         return read(query, new Seen<>(initial, 0, Position.START), true).state;
     }
 
-    /// Runs a command. A refusal, or a decision on no events, counts only after a linearizable read
-    /// has found no new matches.
+    /// Runs a command: builds the state from the events that match a query, decides, and appends
+    /// unless the query has new matches. Blocks, and decides again after a conflict. If the
+    /// decision throws an exception or returns no events, that counts only after a linearizable
+    /// read has found no new matches.
     ///
     /// @param query selects all events that the decision depends on
     /// @param stream the stream of the new events
@@ -96,10 +101,13 @@ public final class Decisions<S> {
                 command);
     }
 
-    /// Runs a command that also sets or cancels timers of its stream, like [#execute]. The event of
-    /// a timer counts for a query only if it matches, so give the timer the query's tags. A repeat
-    /// of a command with an [id][#withCommandId] changes no timer, even if the command has no
-    /// events.
+    /// Runs a command that decides on the events that match a query, appends new events to a
+    /// stream, and sets or cancels the timers of that stream. Blocks. See [#execute] for conflicts
+    /// and exceptions.
+    ///
+    /// The event of a timer counts for a query only if it matches, so give the timer the query's
+    /// tags. A repeat of a command with an [id][#withCommandId] changes no timer, even if the
+    /// command has no events.
     ///
     /// @return the new state and events
     public DecisionResult<S> executeWithTimers(

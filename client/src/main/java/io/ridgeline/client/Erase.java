@@ -9,7 +9,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.UUID;
 
-/// The events whose data, metadata and tags [Erasures#erase] destroys. Immutable.
+/// A selection of events whose data, metadata and tags [Erasures#erase] is to destroy. Immutable.
 public final class Erase {
     private static final int REQUEST_EVENTS_MAX = 1_000;
 
@@ -19,17 +19,18 @@ public final class Erase {
         this.request = request.build();
     }
 
-    /// {@return the events of a stream and of its metadata, under the default partition key}
+    /// {@return a selection of the events of a stream and of its metadata, under the default
+    /// partition key}
     public static Erase stream(String stream) {
         return new Erase(EraseRequest.newBuilder().setStream(Utf8.checked(stream)));
     }
 
-    /// {@return the events of all streams under a partition key}
+    /// {@return a selection of the events of all streams under a partition key}
     public static Erase key(String partitionKey) {
         return new Erase(EraseRequest.newBuilder().setKey(Utf8.checked(partitionKey)));
     }
 
-    /// {@return the events with a tag, under any partition key}
+    /// {@return a selection of the events with a tag, under any partition key}
     public static Erase tag(String key, String value) {
         return new Erase(
                 EraseRequest.newBuilder()
@@ -39,12 +40,12 @@ public final class Erase {
                                         .setValue(Utf8.checked(value))));
     }
 
-    /// {@return the events with an id, under any partition key}
+    /// {@return a selection of the events with an id, under any partition key}
     public static Erase event(UUID id) {
         return new Erase(EraseRequest.newBuilder().setEventId(Ids.encode(id)));
     }
 
-    /// {@return exactly these events, of which there may be any number}
+    /// {@return a selection of exactly the given events, of which there may be any number}
     public static Erase events(Collection<EventKey> events) {
         EventKeys.Builder keys = EventKeys.newBuilder();
         events.forEach(each ->
@@ -54,10 +55,13 @@ public final class Erase {
         return new Erase(EraseRequest.newBuilder().setEvents(keys));
     }
 
-    /// {@return the same selection as a request with an id} Every repeat of it covers only the
-    /// events from before the first [Erasures#erase], so it completes that one, and leaves newer
-    /// events alone. With another selection, the id fails with [ErrorCode#EVENT_ID_CONFLICT]. Nodes
-    /// ignore it until the upgrade to log version 7 is finished.
+    /// {@return a copy with a request id, which limits repeats of the erasure to the original
+    /// events} Every call with the id covers only the events from before the first
+    /// [Erasures#erase], so a repeat completes that erasure, and leaves newer events alone. By
+    /// default, each call gets a new id.
+    ///
+    /// Using the id with another selection fails with [ErrorCode#EVENT_ID_CONFLICT]. Nodes ignore
+    /// the id for a list of [#events], and until the upgrade to log version 7 is finished.
     ///
     /// @param id 1 to 1,024 bytes. Prefer a random UUID: with the id and a node's files, one can
     ///   test guesses of an erased tag
@@ -69,13 +73,15 @@ public final class Erase {
         return new Erase(request.toBuilder().setRequestId(Utf8.checked(id)));
     }
 
-    /// {@return the same selection without the snapshots that the adapters keep of its streams} Use
-    /// it only if they cannot contain the erased content.
+    /// {@return a copy that keeps the snapshots which the Axon 4 and Pekko adapters have stored for
+    /// the affected streams} By default, they are erased, too. Keep them only if they cannot
+    /// contain the erased content.
     public Erase keepingSnapshots() {
         return new Erase(request.toBuilder().setKeepSnapshots(true));
     }
 
-    /// {@return the same stream, tag or id under one partition key}
+    /// {@return a copy that selects its stream, tag or event id only under the given partition key}
+    /// By default, a stream is selected under its default key, and a tag or an id under all keys.
     public Erase underKey(String partitionKey) {
         return new Erase(request.toBuilder().setPartitionKey(Utf8.checked(partitionKey)));
     }

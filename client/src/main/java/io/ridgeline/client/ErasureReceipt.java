@@ -6,37 +6,39 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The state of all erasures that were acknowledged before it was requested.
+/// A report of how far each node has got with destroying erased content. It covers all erasures
+/// that were acknowledged before it was requested.
 ///
 /// @param time the time of the node that has issued it
 /// @param nodes all nodes of the cluster, sorted by name
-/// @param outOfReach the places that Ridgeline cannot reach, for people
+/// @param outOfReach human-readable descriptions of the places that may hold copies, and that
+///   Ridgeline cannot reach
 public record ErasureReceipt(Instant time, List<NodeState> nodes, List<String> outOfReach) {
     static final String UNCHECKED_SNAPSHOTS =
             "the snapshots of Axon 4 and Pekko, which nodes of release 0.3 neither erase nor count: until the upgrade is finished, erase the stream CONTEXT-snapshots/ID, too";
 
-    /// The progress of a node. This type may grow in later releases.
+    /// The progress of a node in destroying erased content. This type may grow in later releases.
     public enum State {
-        /// It has destroyed all erased content.
+        /// The node has destroyed all erased content.
         FINISHED,
-        /// It is catching up, or still destroying content.
+        /// The node is catching up, or still destroying content.
         PENDING,
-        /// It has not answered, and continues when it returns.
+        /// The node has not answered, and continues when it returns.
         UNREACHABLE,
-        /// Its storage plugin cannot erase. The node hides the content, but keeps it.
+        /// The node's storage plugin cannot erase. The node hides the content, but keeps it.
         UNSUPPORTED
     }
 
-    /// The erasures on one node.
+    /// The progress of the erasures on one node.
     ///
-    /// @param node its name
+    /// @param node the name of the node
     /// @param state its progress
     /// @param storage the name of its storage plugin; empty if it has not answered
     /// @param pendingPartitions the partitions whose replica on this node is not finished
     public record NodeState(
             String node, State state, String storage, List<Integer> pendingPartitions) {}
 
-    /// Copies the lists.
+    /// Creates a receipt with unmodifiable copies of the lists.
     public ErasureReceipt {
         nodes = List.copyOf(nodes);
         outOfReach = List.copyOf(outOfReach);
@@ -47,7 +49,8 @@ public record ErasureReceipt(Instant time, List<NodeState> nodes, List<String> o
         return nodes.stream().allMatch(node -> node.state() == State.FINISHED);
     }
 
-    /// {@return whether further waiting can change a state}
+    /// {@return whether any node is pending or unreachable, so that a later receipt may show
+    /// progress}
     public boolean isInProgress() {
         return nodes.stream()
                 .anyMatch(

@@ -23,8 +23,8 @@ public final class Erasures {
         this.calls = calls;
     }
 
-    /// Erases the data, metadata and tags of the events that were acknowledged before, trimmed ones
-    /// included.
+    /// Erases the data, metadata and tags of the selected events that were acknowledged before the
+    /// call, trimmed ones included.
     ///
     /// Once this returns, readers get [placeholders][RecordedEvent#isErased], and each affected
     /// stream has a [notice][RecordedEvent#isErasureNotice]. The replicas destroy the content in
@@ -33,8 +33,8 @@ public final class Erasures {
     ///
     /// It also erases the snapshots that the adapters keep of the affected streams.
     ///
-    /// @return no events after a misspelt name, as after a repeat. So check the result of a first
-    ///   attempt
+    /// @return the number of erased events. It is 0 after a repeat, but also for a misspelt name,
+    ///   so check the result of a first attempt
     public EraseResult erase(Erase events) {
         List<EraseResponse> responses = new ArrayList<>();
         for (EraseRequest request : events.toRequests(false)) {
@@ -80,7 +80,7 @@ public final class Erasures {
                 isLowerBound);
     }
 
-    /// {@return the events that [#erase] would erase now} Changes nothing.
+    /// {@return the number of events that [#erase] would erase, without erasing them}
     public EraseResult preview(Erase events) {
         List<EraseResponse> responses = events.toRequests(true).stream().map(this::ask).toList();
         return sum(responses, responses.stream().anyMatch(EraseResponse::getHasMore));
@@ -90,11 +90,12 @@ public final class Erasures {
         return RidgelineClient.await(calls.lengthy(ErasureGrpc.getEraseMethod(), dryRun, false));
     }
 
-    /// {@return whether a new search finds nothing left to erase, and every node has destroyed the
-    /// content} Unlike the [#receipt] alone, this notices an erasure that was interrupted, or that
-    /// a recovery has undone.
+    /// {@return whether an erasure is complete: a new search finds nothing left to erase, and every
+    /// node has destroyed the content} Unlike the [#receipt] alone, this notices an erasure that
+    /// was interrupted, or that a recovery has undone.
     ///
-    /// @param events with the [id][Erase#withId] of the erasure, or else newer events count, too
+    /// @param events the selection, with the [id][Erase#withId] of the erasure. Without the id,
+    ///   newer events count, too
     /// @throws RidgelineException with [ErrorCode#UPGRADE_REQUIRED] if an older node may have left
     ///   snapshots, unless the selection [keeps them][Erase#keepingSnapshots]
     public boolean isFinished(Erase events) {
@@ -115,8 +116,8 @@ public final class Erasures {
         return receipt.isFinished();
     }
 
-    /// {@return how far each node has got with all erasures so far} The role `operator` may ask,
-    /// too.
+    /// {@return a report of how far each node has got with all erasures so far} Needs the role
+    /// `eraser` or `operator`.
     public ErasureReceipt receipt() {
         return ErasureReceipt.of(
                 RidgelineClient.await(

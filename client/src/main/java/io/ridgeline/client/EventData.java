@@ -65,13 +65,14 @@ public final class EventData {
     ///
     /// @param type the type of the event, such as `OrderPaid`
     /// @param contentType the media type of the data; empty means `application/json`
-    /// @param data copied
+    /// @param data the data, which is copied
     public static EventData of(String type, String contentType, byte[] data) {
         return new EventData(
                 EventIds.next(), type, contentType, data.clone(), NONE, TagSet.EMPTY, null, 0, "");
     }
 
-    /// {@return a copy with another id, which must be unique within the partition key}
+    /// {@return a copy with the given event id, which must be unique within the partition key} By
+    /// default, an event has a generated id.
     ///
     /// @param newId preferably a UUID of version 7, see [EventIds]
     public EventData withId(UUID newId) {
@@ -87,16 +88,17 @@ public final class EventData {
                 traceparent);
     }
 
-    /// {@return a copy with metadata}
+    /// {@return a copy whose metadata is the given text, in UTF-8} By default, an event has no
+    /// metadata.
     ///
     /// @param json usually JSON, not checked
     public EventData withMetadata(String json) {
         return withMetadata(Utf8.encode(json));
     }
 
-    /// {@return a copy with metadata}
+    /// {@return a copy whose metadata is the given bytes} By default, an event has no metadata.
     ///
-    /// @param bytes copied
+    /// @param bytes the metadata, which is copied
     public EventData withMetadata(byte[] bytes) {
         return new EventData(
                 id,
@@ -141,9 +143,10 @@ public final class EventData {
                 id, type, contentType, data, metadata, tags, micros, schemaId, traceparent);
     }
 
-    /// {@return a copy that names the schema of the data}
+    /// {@return a copy with the id of the schema that its data follows}
     ///
-    /// @param schema its id in a registry, as an unsigned number; 0 for none
+    /// @param schema the id in the schema registry, as an unsigned number; 0 for none, which is the
+    ///   default
     public EventData withSchemaId(int schema) {
         return new EventData(
                 id, type, contentType, data, metadata, tags, createdMicros, schema, traceparent);
@@ -158,12 +161,12 @@ public final class EventData {
         return traceparent;
     }
 
-    /// {@return the id}
+    /// {@return the id of the event}
     public UUID id() {
         return id;
     }
 
-    /// {@return the type}
+    /// {@return the type of the event, such as `OrderPaid`}
     public String type() {
         return type;
     }
@@ -188,7 +191,7 @@ public final class EventData {
         return tags.toList();
     }
 
-    /// {@return the schema of the data in a registry, an unsigned number; 0 for none}
+    /// {@return the id of the data's schema in the registry, as an unsigned number; 0 for none}
     public int schemaId() {
         return schemaId;
     }

@@ -7,7 +7,7 @@ import java.util.List;
 public interface EventHandler {
     /// Handles an event.
     ///
-    /// @param event the next one, in the order of the source
+    /// @param event the next event, in the order of the source
     void onEvent(RecordedEvent event);
 
     /// Handles events that arrived together. By default, passes them to [#onEvent] one by one, each
@@ -35,9 +35,12 @@ public interface EventHandler {
     default void onCheckpoint(Position position) {}
 
     /// Handles a checkpoint of an [ordered][SubscriptionBuilder#ordered] subscription to
-    /// [Source#all]: the place after the events so far. Called at the start, after each batch of
-    /// events, and after events that did not match. Use it like [#onCheckpoint], which is called
-    /// too. Unlike a [Position], it does not grow with the number of partitions.
+    /// [Source#all], which marks the place after the events delivered so far. Store it together
+    /// with the data derived from them, and resume from it after a restart. Unlike a [Position], it
+    /// does not grow with the number of partitions.
+    ///
+    /// Called at the start, after each batch of events, and after events that did not match.
+    /// [#onCheckpoint] is called, too.
     ///
     /// @param checkpoint for [SubscriptionBuilder#fromCheckpoint]; safe to use in URLs
     default void onOpaqueCheckpoint(String checkpoint) {}
@@ -46,7 +49,8 @@ public interface EventHandler {
     /// for seconds, usually because they have no quorum, and again when that changes. The
     /// subscription continues by itself.
     ///
-    /// @param partitions their numbers; empty once it continues
+    /// @param partitions the numbers of the stalled partitions; empty once the subscription
+    ///   continues
     default void onStalled(List<Integer> partitions) {}
 
     /// Called when all events that existed at the start have been delivered, and new ones follow.

@@ -18,7 +18,7 @@ public final class EventIds {
 
     private EventIds() {}
 
-    /// {@return a new id}
+    /// {@return a new event id, which is a UUID of version 7}
     public static UUID next() {
         long now = System.currentTimeMillis() << 12;
         long order;

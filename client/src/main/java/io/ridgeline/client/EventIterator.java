@@ -18,8 +18,8 @@ import java.util.Iterator;
 import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
 
-/// The events of a read. Fetches a limited number of events ahead, and resumes by itself after a
-/// lost connection. For one thread. Close it, unless you read it to its end.
+/// An iterator over the events of a [Read]. Fetches a limited number of events ahead, and resumes
+/// by itself after a lost connection. For one thread. Close it, unless you read it to its end.
 public final class EventIterator implements Iterator<RecordedEvent>, AutoCloseable {
     private final Feed feed;
     private final Cursor cursor;
@@ -157,12 +157,12 @@ public final class EventIterator implements Iterator<RecordedEvent>, AutoCloseab
                 OrderedFeed.checkpointOf(bytes, ReadResponse.OPAQUE_CHECKPOINT_FIELD_NUMBER));
     }
 
-    /// {@return the place of an [ordered][Read#ordered] read after the last event that was
-    /// returned} Pass it to [Read#fromCheckpoint] or [SubscriptionBuilder#fromCheckpoint]. It is
-    /// short, and safe to use in URLs.
+    /// {@return a checkpoint from which an [ordered][Read#ordered] read can continue after the last
+    /// event that was returned} Pass it to [Read#fromCheckpoint] or
+    /// [SubscriptionBuilder#fromCheckpoint]. It is short, and safe to use in URLs.
     ///
-    /// @throws IllegalStateException unless this is an ordered read of [Source#all] to which a
-    ///   server has answered, or between a [#hasNext] that has found an event, and its [#next]
+    /// @throws IllegalStateException if this is not an ordered read of [Source#all], if no server
+    ///   has answered yet, or if [#hasNext] has found an event that [#next] has not returned yet
     public String checkpoint() {
         OrderedPlace order = cursor.order();
         if (order == null || !order.hasCheckpoint()) {
@@ -178,8 +178,8 @@ public final class EventIterator implements Iterator<RecordedEvent>, AutoCloseab
     /// {@return the position of the last event that was returned} At the end of a read of
     /// [Source#key], it is the end of the range that was searched, for [Append#expectNone].
     ///
-    /// @throws IllegalStateException between a [#hasNext] that has found an event, and its [#next];
-    ///   and if a read of [Source#all] goes backward, or began at a checkpoint, an ordinal or a
+    /// @throws IllegalStateException if [#hasNext] has found an event that [#next] has not returned
+    ///   yet; or if a read of [Source#all] goes backward, or began at a checkpoint, an ordinal or a
     ///   time
     public Position position() {
         if (!cursor.isAnchored()) {

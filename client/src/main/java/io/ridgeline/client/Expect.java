@@ -4,23 +4,25 @@ package io.ridgeline.client;
 ///
 /// This type may grow in later releases, so a `switch` over it needs a `default` branch.
 public sealed interface Expect {
-    /// {@return no condition}
+    /// {@return the condition that always holds, whatever the version of the stream}
     static Expect any() {
         return Any.INSTANCE;
     }
 
-    /// {@return the condition that the stream has no events}
+    /// {@return the condition that the stream has never had an event} Trimmed events count; use
+    /// [#empty] to ignore them.
     static Expect noStream() {
         return NoStream.INSTANCE;
     }
 
-    /// {@return the condition that the stream has at least one event}
+    /// {@return the condition that the stream has had at least one event} Trimmed events count; use
+    /// [#notEmpty] to ignore them.
     static Expect streamExists() {
         return StreamExists.INSTANCE;
     }
 
-    /// {@return the condition that a read of the stream returns no events} Unlike with [#noStream],
-    /// it may have trimmed ones.
+    /// {@return the condition that a read of the stream returns no events} Unlike [#noStream], it
+    /// also holds if all events of the stream are trimmed.
     static Expect empty() {
         return Empty.INSTANCE;
     }
@@ -30,58 +32,60 @@ public sealed interface Expect {
         return NotEmpty.INSTANCE;
     }
 
-    /// {@return the condition that the last event of the stream has this version}
+    /// {@return the condition that the last event of the stream has the given version}
     ///
     /// @param lastVersion from 0; -1 means the same as [#noStream]
     static Expect version(long lastVersion) {
         return lastVersion == -1 ? NoStream.INSTANCE : new Version(lastVersion);
     }
 
-    /// No condition.
+    /// The condition that always holds, whatever the version of the stream.
     ///
     /// This type will not grow.
     enum Any implements Expect {
-        /// The only value.
+        /// The condition that [Expect#any] returns.
         INSTANCE
     }
 
-    /// The stream has no events.
+    /// The condition that the stream has never had an event, not even a trimmed one.
     ///
     /// This type will not grow.
     enum NoStream implements Expect {
-        /// The only value.
+        /// The condition that [Expect#noStream] returns.
         INSTANCE
     }
 
-    /// The stream has at least one event.
+    /// The condition that the stream has had at least one event, even if it is trimmed.
     ///
     /// This type will not grow.
     enum StreamExists implements Expect {
-        /// The only value.
+        /// The condition that [Expect#streamExists] returns.
         INSTANCE
     }
 
-    /// The stream has no events, or all of them are trimmed.
+    /// The condition that the stream has no events, or all of them are trimmed.
     ///
     /// This type will not grow.
     enum Empty implements Expect {
-        /// The only value.
+        /// The condition that [Expect#empty] returns.
         INSTANCE
     }
 
-    /// The stream has an event that is not trimmed.
+    /// The condition that the stream has an event that is not trimmed.
     ///
     /// This type will not grow.
     enum NotEmpty implements Expect {
-        /// The only value.
+        /// The condition that [Expect#notEmpty] returns.
         INSTANCE
     }
 
-    /// The last event of the stream has exactly this version.
+    /// The condition that the last event of the stream has exactly the given version.
     ///
     /// @param lastVersion from 0
     record Version(long lastVersion) implements Expect {
-        /// Checks the version.
+        /// Creates the condition.
+        ///
+        /// @throws IllegalArgumentException if the version is negative
         public Version {
             if (lastVersion < 0) {
                 throw new IllegalArgumentException("version " + lastVersion + " is below 0");

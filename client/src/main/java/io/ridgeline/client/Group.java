@@ -21,8 +21,8 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// A consumer group: the instances of an application share its events, and the cluster remembers
-/// its place. Not thread-safe.
+/// Configures, creates and joins a consumer group. The instances of an application share the
+/// group's events, and the cluster stores its checkpoint. Not thread-safe.
 ///
 /// ```java
 /// client.group("billing").streamPrefix("order-").shared().start(event -> charge(event));
@@ -50,7 +50,8 @@ public final class Group {
         create.setGroup(Utf8.checked(name));
     }
 
-    /// Selects a stream, a partition key, or everything.
+    /// Sets the source of the group's events: a stream, a partition key, or all events, which is
+    /// the default.
     ///
     /// @throws IllegalArgumentException for a partition, which ends when it is split
     public Group source(Source source) {
@@ -70,32 +71,36 @@ public final class Group {
         return this;
     }
 
-    /// Selects streams with this prefix. Several prefixes are alternatives.
+    /// Limits the group to the streams whose names begin with a prefix. With several prefixes, a
+    /// stream must match one of them.
     public Group streamPrefix(String prefix) {
         filter().addStreamPrefixes(Utf8.checked(prefix));
         return this;
     }
 
-    /// Selects events of this type. Several types are alternatives.
+    /// Limits the group to the events of a type. With several types, an event must have one of
+    /// them.
     public Group type(String type) {
         filter().addTypes(Utf8.checked(type));
         return this;
     }
 
-    /// Selects events with this tag. Several tags must all be present.
+    /// Limits the group to the events with a tag. With several tags, an event must have all of
+    /// them.
     public Group tag(String key, String value) {
         filter().addTagsBuilder().setKey(Utf8.checked(key)).setValue(Utf8.checked(value));
         return this;
     }
 
-    /// Includes the [notices of erasures][RecordedEvent#isErasureNotice] in the selected streams,
-    /// whatever the types and tags. Each follows the events of its stream to the same member.
+    /// Also delivers the [erasure notices][RecordedEvent#isErasureNotice] of the selected streams,
+    /// regardless of the filters on types and tags. A notice follows the events of its stream, and
+    /// goes to the same member. By default, a group gets no notices.
     public Group erasureNotices() {
         filter().setErasureNotices(true);
         return this;
     }
 
-    /// Selects events that match a query.
+    /// Limits the group to the events that match a query.
     public Group matching(Query query) {
         filter().setQuery(query.toMessage());
         return this;
@@ -105,20 +110,23 @@ public final class Group {
         return create.getDefinitionBuilder().getFilterBuilder();
     }
 
-    /// Gives each stream to one member at a time, in order. Different streams are handled in
-    /// parallel.
+    /// Makes the group shared: each stream goes to one member at a time, in order, and different
+    /// streams are handled in parallel. By default, a group is [exclusive][#exclusive].
     public Group shared() {
         create.getDefinitionBuilder().setMode(GroupMode.GROUP_MODE_SHARED).clearAffinity();
         return this;
     }
 
     /// Makes the group a work queue: each event is handled, retried and parked by itself. No order
-    /// is promised, and even one stream is spread over all members. It takes no [#erasureNotices].
+    /// is promised, and even one stream is spread over all members. A work queue cannot have
+    /// [#erasureNotices].
     public Group byEvent() {
         return byEvent(GroupAffinity.NONE);
     }
 
-    /// Like [#byEvent()], but keeps some events with one member.
+    /// Makes the group a work queue with an affinity, which keeps the events of each stream, or all
+    /// events, with one member. Each event is handled, retried and parked by itself, and no order
+    /// is promised. A work queue cannot have [#erasureNotices].
     public Group byEvent(GroupAffinity affinity) {
         GroupDefinition.Builder definition =
                 create.getDefinitionBuilder().setMode(GroupMode.GROUP_MODE_BY_EVENT);
@@ -131,20 +139,22 @@ public final class Group {
         return this;
     }
 
-    /// Gives all events to one member, in the cluster order. The others stand by.
+    /// Makes the group exclusive, which is the default: one member gets all events, in the cluster
+    /// order, and the others stand by.
     public Group exclusive() {
         create.getDefinitionBuilder().setMode(GroupMode.GROUP_MODE_EXCLUSIVE).clearAffinity();
         return this;
     }
 
-    /// Sets the place at which the group begins, if it is new.
+    /// Sets where a new group begins. The default is the oldest event. It has no effect on an
+    /// existing group.
     public Group from(GroupStart start) {
         create.setStart(start.message);
         return this;
     }
 
-    /// Sets the number of failures of an event after which its stream is parked. Like the next two
-    /// settings, it also changes an existing group.
+    /// Sets the number of failures of an event after which its stream is parked. This also changes
+    /// an existing group.
     ///
     /// @param count 1 to 1,000,000; by default 8
     public Group attempts(int count) {
@@ -152,8 +162,9 @@ public final class Group {
         return this;
     }
 
-    /// Sets the pause after the first failure. It doubles with each one, up to 30 seconds. With 1
-    /// ms, a group [by event][#byEvent] makes the first four retries at once.
+    /// Sets the pause before the first retry of a failed event. The pause doubles with each
+    /// failure, up to 30 seconds. With 1 ms, a [work queue][#byEvent] makes the first four retries
+    /// at once. This also changes an existing group.
     ///
     /// @param pause 1 ms to 30 s; by default 100 ms
     public Group backoff(Duration pause) {
@@ -166,18 +177,20 @@ public final class Group {
         return this;
     }
 
-    /// Sets the number of parked streams at which the group stops. Above 1, an exclusive group
-    /// passes failed events, too.
+    /// Sets the number of parked streams at which the group stops delivering events. With more than
+    /// 1, an exclusive group also continues past a failed event. This also changes an existing
+    /// group.
     ///
     /// @param streams 1 to 1,000; by default 1,000 for a shared group, and 1 for an exclusive one.
-    ///   A group by event counts events, up to its default of 100,000
+    ///   A [work queue][#byEvent] counts parked events instead, and 100,000 is both its limit and
+    ///   its default
     public Group parkedMax(int streams) {
 
         create.getRetriesBuilder().setParkedMax(within("parkedMax", streams, 100_000));
         return this;
     }
 
-    /// Names this member for operators.
+    /// Sets the name under which operators see this member.
     ///
     /// @param name at most 100 characters; by default, its IP address
     public Group member(String name) {
@@ -186,7 +199,7 @@ public final class Group {
     }
 
     /// Sets the number of threads on which this member handles different streams of a shared group,
-    /// or different events of a group by event.
+    /// or different events of a [work queue][#byEvent].
     ///
     /// @param threads 1 to 256; by default 1
     public Group concurrency(int threads) {
@@ -194,48 +207,53 @@ public final class Group {
         return this;
     }
 
-    /// Limits the events that each thread gets at once. All of them are repeated if the member
-    /// crashes.
+    /// Sets the maximum number of events that each thread of this member gets at once. All of them
+    /// are delivered again if the member crashes.
     ///
     /// @param events 1 to 4,096. By default, 1,000 for [#startBatches]; otherwise as many as the
-    ///   handler takes in a tenth of a second
+    ///   handler takes in a tenth of a second, or in half a second for [#startRanges]
     public Group batchEvents(int events) {
         batchEvents = within("batchEvents", events, GroupBatches.EVENTS_MAX);
         return this;
     }
 
-    /// Starts at a position in the handler's own database, instead of the group's checkpoint. If
-    /// the handler stores each ordinal in the transaction of its effect, and checks the
-    /// [generation][Delivery#generation] there, each event takes effect exactly once.
+    /// Makes the member resume from a position that the handler stores in its own database, instead
+    /// of from the group's checkpoint. If the handler stores each ordinal in the transaction of its
+    /// effect, and checks the [generation][Delivery#generation] there, each event takes effect
+    /// exactly once.
     ///
-    /// Only for an exclusive group that stops at a failed event. An ordinal cannot reveal lost
-    /// history; [#startRanges] can, and also suits a shared group.
+    /// This works only for an exclusive group that stops at a failed event. A stored ordinal cannot
+    /// reveal that the cluster has lost events; [#startRanges] detects that, and also suits a
+    /// shared group.
     public Group resumeFrom(GroupHandler.StoredPosition stored) {
         position = stored;
         return this;
     }
 
     /// Gives this member a [placeholder][RecordedEvent#isTrimmed] for each trimmed event that the
-    /// group would have delivered. Not for a filter with tags or a query. Nodes of release 0.4
-    /// ignore it.
+    /// group would have delivered. By default, trimmed events are left out. The setting does not
+    /// work with a filter by tags or a query, and nodes of release 0.4 ignore it.
     public Group reportTrimmed() {
         reportsTrimmed = true;
         return this;
     }
 
-    /// Stores a text with the group. If any labels are given, they replace those that it has.
+    /// Adds a label, which is a key and a text that the cluster stores with the group. If any
+    /// labels are given, they replace all labels of an existing group.
     public Group label(String key, String value) {
         create.getDefinitionBuilder().putLabels(Utf8.checked(key), Utf8.checked(value));
         return this;
     }
 
-    /// Joins the group only if it exists, and as it is.
+    /// Makes the member join an existing group as it is, without creating or changing it. If there
+    /// is no such group, the start fails with [ErrorCode#NOT_FOUND].
     public Group existing() {
         mustExist = true;
         return this;
     }
 
-    /// Reports failures to a listener, instead of logging them.
+    /// Sets a listener for failed events and lost connections of this member. By default, they are
+    /// logged.
     public Group listener(GroupMember.Listener other) {
         listener = other;
         return this;
@@ -256,9 +274,9 @@ public final class Group {
         return create(create.build(), NodeSelector.any(feeds.nodes(), false));
     }
 
-    /// Like [#create()], but never accepts or changes an existing group. Of several concurrent
-    /// calls, at most one succeeds. After [Outcome#UNKNOWN], a repeat is refused if the first call
-    /// has created the group.
+    /// Creates the group without joining it, and fails if it already exists. Blocks. Of several
+    /// concurrent calls, at most one succeeds. After [Outcome#UNKNOWN], a repeat is refused if the
+    /// first call has created the group.
     ///
     /// @throws RidgelineException with [ErrorCode#COMMAND_REFUSED] if a group has this name
     public GroupChange createNew() {
@@ -286,21 +304,31 @@ public final class Group {
         return start((event, delivery) -> handler.onEvent(event));
     }
 
-    /// Like [#start(GroupHandler)], for a handler that needs the generation or the replay flag.
+    /// Joins the group with a handler that gets each event together with its [Delivery]: the
+    /// generation, the attempt and the replay flag. Blocks for the first attempt to join, and then
+    /// handles events on threads of its own until the member is closed. See [#start(GroupHandler)]
+    /// for failures to join.
     public GroupMember start(GroupHandler.WithDelivery handler) {
         return start(GroupBatches.ofEvents(handler, batchEvents));
     }
 
-    /// Like [#start(GroupHandler)], for a handler of several events at once.
+    /// Joins the group with a handler that gets several events at once, for example to write them
+    /// in one database transaction. Blocks for the first attempt to join, and then handles events
+    /// on threads of its own until the member is closed. See [#start(GroupHandler)] for failures to
+    /// join.
     public GroupMember startBatches(GroupHandler.Batches handler) {
         return start(GroupBatches.ofBatches(handler, batchEvents));
     }
 
-    /// Like [#start(GroupHandler)], for a handler whose database has the positions. The member uses
-    /// only nodes of release 0.5 or later. All members of the group must be of this kind, so
-    /// [reset][Groups#reset] a group that has had others.
+    /// Joins the group with a handler that stores its positions in its own database. Blocks for the
+    /// first attempt to join, and then handles events on a thread of its own until the member is
+    /// closed. See [#start(GroupHandler)] for failures to join.
     ///
-    /// @throws IllegalStateException if the member has a [#concurrency], or [#resumeFrom]
+    /// The member uses only nodes of release 0.5 or later. All members of the group must be started
+    /// with this method, so [reset][Groups#reset] a group that has had other members.
+    ///
+    /// @throws IllegalStateException if the member has a [#concurrency] above 1, or uses
+    ///   [#resumeFrom]
     public GroupMember startRanges(RangeHandler handler) {
         if (concurrency > 1 || position != null) {
             throw new IllegalStateException(
@@ -332,9 +360,10 @@ public final class Group {
         return started;
     }
 
-    /// Waits until the group has handled all events up to a write, also if its filter excludes that
-    /// write. Other parked streams do not count, nor in a shared group those that are being
-    /// retried. A group by event waits for earlier events until they are handled or parked.
+    /// Waits until the group has handled all events up to a write, even if its filter excludes that
+    /// write. It does not wait for other streams that are parked, nor in a shared group for other
+    /// streams that are being retried. In a [work queue][#byEvent], it waits until the earlier
+    /// events are handled or parked.
     ///
     /// @param write from [AppendResult#position]; [Position#START] for all events that were
     ///   acknowledged before this call

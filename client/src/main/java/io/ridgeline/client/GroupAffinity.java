@@ -1,13 +1,13 @@
 package io.ridgeline.client;
 
-/// The events that a [group by event][Group#byEvent] keeps with one member.
+/// The rule by which a [work queue][Group#byEvent] keeps related events with one member.
 ///
 /// This type may grow in later releases.
 public enum GroupAffinity {
-    /// None: even the events of one stream are spread evenly over all members.
+    /// No affinity: even the events of one stream are spread evenly over all members.
     NONE,
-    /// Those of each stream.
+    /// The events of each stream go to one member.
     STREAM,
-    /// All events. The other members stand by.
+    /// All events go to one member, and the other members stand by.
     ALL
 }

@@ -3,11 +3,13 @@ package io.ridgeline.client;
 import java.util.List;
 import java.util.OptionalLong;
 
-/// Handles the events of a [Group]. It may block for any time. An event counts as handled when it
-/// returns; after an exception, the event is retried, and then its stream is parked.
+/// Handles the events of a [Group]. The handler may block for any time. An event counts as handled
+/// when the handler returns. After an exception, the event is retried, and its stream is parked
+/// once the [attempts][Group#attempts] are used up.
 ///
 /// An event can arrive again after a crash. With a [concurrency][Group#concurrency] above 1,
-/// several threads call the handler, but never for the same stream.
+/// several threads call the handler, but never for the same stream at once, unless the group is a
+/// [work queue][Group#byEvent].
 @FunctionalInterface
 public interface GroupHandler {
     /// Handles an event.
@@ -27,7 +29,8 @@ public interface GroupHandler {
         }
     }
 
-    /// The same, with the generation and the replay flag.
+    /// Handles the events of a [Group] one by one, each with its [Delivery]: the generation, the
+    /// attempt and the replay flag.
     @FunctionalInterface
     interface WithDelivery {
         /// Handles an event.
@@ -36,24 +39,26 @@ public interface GroupHandler {
         void onEvent(RecordedEvent event, Delivery delivery) throws Exception;
     }
 
-    /// Handles all events that are at hand together, such as in one database transaction. Batches
-    /// are large in a replay, and small at the live end.
+    /// Handles the events of a [Group] in batches, for example one database transaction for each.
+    /// Batches are large during a replay, and small once the group has caught up.
     @FunctionalInterface
     interface Batches {
         /// Handles events, in their order.
         ///
         /// @param events at least one
-        /// @throws Exception to get them again one by one, which finds the one that fails
+        /// @throws Exception to have the events delivered again one by one, which isolates the
+        ///   event that fails
         void onEvents(List<RecordedEvent> events, Delivery delivery) throws Exception;
     }
 
-    /// Gives the position of a handler that stores it in its own database; see [Group#resumeFrom].
+    /// Supplies the position that a handler stores in its own database; see [Group#resumeFrom].
     @FunctionalInterface
     interface StoredPosition {
-        /// Fences earlier members, and reads the position. Called whenever this member gets the
-        /// group, before any event.
+        /// Fences earlier members, and reads the stored position. Called whenever this member
+        /// becomes the active one of its group, before any event.
         ///
-        /// @param generation to store, so that transactions of lower ones fail from now on
+        /// @param generation the fencing token. Store it, and make transactions with a lower one
+        ///   fail
         /// @return the [ordinal][RecordedEvent#ordinal] of the last event that was handled; −1 to
         ///   begin with the oldest event; empty for the group's checkpoint
         /// @throws Exception to leave the group for a moment, and try again

@@ -27,20 +27,20 @@ import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.jspecify.annotations.Nullable;
 
-/// A running member of a [Group]. It joins again by itself after any failure that may pass.
+/// A running member of a [Group]. It joins again by itself after any transient failure.
 /// Thread-safe.
 ///
 /// Its threads are daemon threads. Close it before its client, so that no event is repeated.
 public final class GroupMember implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(GroupMember.class.getName());
 
-    /// Learns of failures, on the threads of the member.
+    /// A listener for the failures of a group member. It is called on the member's threads.
     public interface Listener {
-        /// The handler has failed for an event, which is retried or parked.
+        /// Called when the handler has failed for an event, which is then retried or parked.
         default void onFailed(RecordedEvent event, Delivery delivery, Throwable failure) {}
 
-        /// The member has lost its node, or could not join, and tries again. Called once until it
-        /// has joined.
+        /// Called when the member has lost its node, or could not join. The member keeps trying,
+        /// and this method is not called again until it has joined.
         default void onDisconnected(RidgelineException reason) {}
     }
 
@@ -60,7 +60,7 @@ public final class GroupMember implements AutoCloseable {
     private final CompletableFuture<Void> done = new CompletableFuture<>();
     private final CompletableFuture<Boolean> firstAttempt = new CompletableFuture<>();
 
-    /// Replaced for a new cluster, like the next two.
+    /// Replaced for a new cluster, like `joined` and `disconnected`.
     private volatile GroupConnector connector;
 
     /// Completes with the first assignment that the connector gets.
@@ -69,7 +69,7 @@ public final class GroupMember implements AutoCloseable {
     /// Completes when the thread of the connector ends.
     private volatile CompletableFuture<Void> disconnected = new CompletableFuture<>();
 
-    /// Whether it has left a cluster that is being replaced. Set under this lock, like the next.
+    /// Whether it has left a cluster that is being replaced. Set under this lock, like `isClosing`.
     private volatile boolean isSuspended;
 
     private volatile boolean isClosing;
@@ -164,18 +164,18 @@ public final class GroupMember implements AutoCloseable {
         return group;
     }
 
-    /// {@return whether it is in its group at the moment, even if it only stands by}
+    /// {@return whether the member is in its group at the moment, even if it only stands by}
     public boolean isConnected() {
         return isConnected;
     }
 
-    /// {@return its share of the streams, from 0 to 1} It is 0 while it stands by, and while the
-    /// group is paused or stopped.
+    /// {@return the member's share of the group's streams, from 0 to 1} It is 0 while the member
+    /// stands by, and while the group is paused or stopped.
     public double share() {
         return share;
     }
 
-    /// {@return the reason why it is trying to join; empty while it is connected}
+    /// {@return the failure after which the member is trying to join; empty while it is connected}
     public Optional<RidgelineException> problem() {
         return Optional.ofNullable(problem);
     }
@@ -187,9 +187,9 @@ public final class GroupMember implements AutoCloseable {
         return done;
     }
 
-    /// Lets running handlers finish, and hands the streams over to other members at once. Blocks
-    /// until then, unless a handler calls it. An event whose handler fails meanwhile goes back to
-    /// the group, and no attempt is counted.
+    /// Leaves the group: lets running handlers finish, and hands the streams over to other members
+    /// at once. Blocks until then, unless a handler calls it. An event whose handler fails
+    /// meanwhile goes back to the group, and no attempt is counted.
     @Override
     public void close() {
         synchronized (this) {

@@ -7,11 +7,11 @@ import java.time.Instant;
 
 /// The place at which a new [Group] begins, or to which it is [reset][Groups#reset].
 public final class GroupStart {
-    /// The oldest event.
+    /// Starts at the oldest event.
     public static final GroupStart START =
             new GroupStart(io.ridgeline.api.v1.GroupStart.newBuilder());
 
-    /// After all events that were acknowledged before.
+    /// Starts after all events that were acknowledged before the group is created or reset.
     public static final GroupStart END =
             new GroupStart(io.ridgeline.api.v1.GroupStart.newBuilder().setEnd(true));
 
@@ -21,7 +21,7 @@ public final class GroupStart {
         this.message = message.build();
     }
 
-    /// {@return the place after a position, such as the checkpoint of a subscription that the group
+    /// {@return a start after a position, such as the checkpoint of a subscription that the group
     /// replaces}
     public static GroupStart after(Position position) {
         return new GroupStart(
@@ -29,19 +29,20 @@ public final class GroupStart {
                         .setAfter(PositionCodec.encode(position)));
     }
 
-    /// {@return the place after an ordinal}
+    /// {@return a start after the event with an [ordinal][RecordedEvent#ordinal()]}
     ///
     /// @param ordinal at least 0, and not in the future
     public static GroupStart afterOrdinal(long ordinal) {
         return of(OrderedPlace.atOrdinal(ordinal));
     }
 
-    /// {@return the place of the opaque checkpoint of an ordered reader}
+    /// {@return a start at the opaque checkpoint of an ordered read or subscription} Such
+    /// checkpoints come from [EventIterator#checkpoint] and [EventHandler#onOpaqueCheckpoint].
     public static GroupStart atCheckpoint(String checkpoint) {
         return of(OrderedPlace.atCheckpoint(checkpoint, false));
     }
 
-    /// {@return the place of the first event that was committed at or after a time}
+    /// {@return a start at the first event that was committed at or after a time}
     ///
     /// @param time not in the future
     public static GroupStart at(Instant time) {

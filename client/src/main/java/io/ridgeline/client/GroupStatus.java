@@ -13,21 +13,23 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/// A consumer group, as its leader saw it. The lag is measured about once a second.
+/// The status of a consumer group, as the node that leads it has reported it. The lag is measured
+/// about once a second.
 public final class GroupStatus {
-    /// The reason why a group delivers events, or does not.
+    /// Whether a consumer group delivers events, and if not, why.
     ///
     /// This type may grow in later releases.
     public enum State {
-        /// It delivers events.
+        /// The group delivers events.
         RUNNING,
         /// No member is connected.
         NO_MEMBERS,
-        /// It waits for [Groups#resume].
+        /// The group is paused, and waits for [Groups#resume].
         PAUSED,
-        /// It has as many parked streams as it may, and goes on when one is retried or skipped.
+        /// The group has reached its limit of parked streams, and continues when one is retried or
+        /// skipped.
         STOPPED,
-        /// A state of a later release.
+        /// The server has reported a state that this release of the client does not know.
         UNKNOWN
     }
 
@@ -37,7 +39,7 @@ public final class GroupStatus {
         this.message = message;
     }
 
-    /// {@return its state}
+    /// {@return whether the group delivers events, and if not, why}
     public State state() {
         return switch (message.getState()) {
             case GROUP_STATE_RUNNING -> State.RUNNING;
@@ -48,7 +50,7 @@ public final class GroupStatus {
         };
     }
 
-    /// {@return its source}
+    /// {@return the source of the group's events: a stream, a partition key, or all events}
     public Source source() {
         GroupDefinition definition = message.getDefinition();
         if (!definition.getStream().isEmpty()) {
@@ -63,24 +65,25 @@ public final class GroupStatus {
         return message.getDefinition().getFilter();
     }
 
-    /// {@return its name}
+    /// {@return the name of the group}
     public String name() {
         return message.getName();
     }
 
-    /// {@return whether it is shared, and neither exclusive nor by event}
+    /// {@return whether the group is [shared][Group#shared], and so neither exclusive nor a work
+    /// queue}
     public boolean isShared() {
         return message.getDefinition().getMode() == GroupMode.GROUP_MODE_SHARED;
     }
 
-    /// {@return whether it is a [work queue][Group#byEvent]} Its counts of parked and retrying
-    /// streams are then counts of events.
+    /// {@return whether the group is a [work queue][Group#byEvent]} Its counts of parked and
+    /// retrying streams are then counts of events.
     public boolean isByEvent() {
         return message.getDefinition().getMode() == GroupMode.GROUP_MODE_BY_EVENT;
     }
 
-    /// {@return its affinity; empty unless it is by event, with an affinity that this release
-    /// knows}
+    /// {@return the affinity of a work queue; empty for other groups, and for an affinity that this
+    /// release does not know}
     public Optional<GroupAffinity> affinity() {
         return switch (message.getDefinition().getAffinity()) {
             case GROUP_AFFINITY_UNSPECIFIED ->
@@ -91,46 +94,49 @@ public final class GroupStatus {
         };
     }
 
-    /// {@return the stream prefixes of its filter}
+    /// {@return the stream prefixes of the group's filter}
     public List<String> streamPrefixes() {
         return List.copyOf(filter().getStreamPrefixesList());
     }
 
-    /// {@return the types of its filter}
+    /// {@return the event types of the group's filter}
     public List<String> types() {
         return List.copyOf(filter().getTypesList());
     }
 
-    /// {@return the tags of its filter}
+    /// {@return the tags of the group's filter}
     public List<Tag> tags() {
         return filter().getTagsList().stream()
                 .map(tag -> new Tag(tag.getKey(), tag.getValue()))
                 .toList();
     }
 
-    /// {@return the regular expression that the streams must match; empty for any}
+    /// {@return the regular expression that stream names must match to pass the group's filter;
+    /// empty for any}
     public String streamPattern() {
         return filter().getStreamPattern();
     }
 
-    /// {@return the regular expression that the types must match; empty for any}
+    /// {@return the regular expression that event types must match to pass the group's filter;
+    /// empty for any}
     public String typePattern() {
         return filter().getTypePattern();
     }
 
-    /// {@return whether it gets the notices of erasures}
+    /// {@return whether the group gets [erasure notices][RecordedEvent#isErasureNotice]}
     public boolean hasErasureNotices() {
         return filter().getErasureNotices();
     }
 
-    /// {@return the earliest time of creation that its filter selects; empty for any}
+    /// {@return the earliest creation time of the events that the group's filter selects; empty for
+    /// any}
     public Optional<Instant> createdFrom() {
         return filter().hasCreatedFromMicros()
                 ? Optional.of(Micros.toInstant(filter().getCreatedFromMicros()))
                 : Optional.empty();
     }
 
-    /// {@return the texts that applications have stored with it}
+    /// {@return the [labels][Group#label] that applications have stored with the group}
     public Map<String, String> labels() {
         return message.getDefinition().getLabelsMap();
     }
@@ -139,27 +145,27 @@ public final class GroupStatus {
         return message.getDefinition();
     }
 
-    /// {@return whether its filter has a query}
+    /// {@return whether the group's filter has a query}
     public boolean hasQuery() {
         return filter().hasQuery();
     }
 
-    /// {@return the number of failures after which a stream is parked}
+    /// {@return the number of failures of an event after which its stream is parked}
     public int attempts() {
         return message.getRetries().getAttempts();
     }
 
-    /// {@return the pause after the first failure}
+    /// {@return the pause before the first retry of a failed event}
     public Duration backoff() {
         return Duration.ofMillis(message.getRetries().getBackoffMillis());
     }
 
-    /// {@return the number of parked streams at which it stops}
+    /// {@return the number of parked streams at which the group stops delivering events}
     public int parkedMax() {
         return message.getRetries().getParkedMax();
     }
 
-    /// {@return the reason for a pause; otherwise empty}
+    /// {@return the reason why the group is paused; empty if it is not}
     public String pauseReason() {
         return message.getPauseReason();
     }
@@ -169,7 +175,7 @@ public final class GroupStatus {
         return message.getCheckpointOrdinal();
     }
 
-    /// {@return the time of the checkpoint, if it has one}
+    /// {@return the commit time at the group's checkpoint; empty if the checkpoint has none}
     public Optional<Instant> checkpointTime() {
         return Micros.toOptional(message.getCheckpointMicros());
     }
@@ -179,15 +185,16 @@ public final class GroupStatus {
         return message.getParkedEvents();
     }
 
-    /// {@return the number of events that wait, if it is known} Above 1,000, it is an estimate.
+    /// {@return the number of events that wait to be handled; empty if it is not known} Above
+    /// 1,000, it is an estimate.
     public OptionalLong lagEvents() {
         return message.getLagKnown()
                 ? OptionalLong.of(message.getLagEvents())
                 : OptionalLong.empty();
     }
 
-    /// {@return the age of the oldest event that waits; zero if there is none, or if it is not
-    /// known}
+    /// {@return the age of the oldest event that waits to be handled; zero if there is none, or if
+    /// it is not known}
     public Duration lag() {
         return Duration.ofMillis(message.getLagMillis());
     }
@@ -197,19 +204,19 @@ public final class GroupStatus {
         return Duration.ofMillis(message.getStalledMillis());
     }
 
-    /// {@return the events that were handled each second, over the last five to ten seconds}
+    /// {@return the number of events handled per second, over the last five to ten seconds}
     public double eventsPerSecond() {
         return message.getEventsPerSecond();
     }
 
-    /// {@return the time until the lag will be gone, if it is falling}
+    /// {@return the time until the group will have caught up; empty unless the lag is falling}
     public Optional<Duration> timeToCatchUp() {
         return message.hasCatchUpMillis()
                 ? Optional.of(Duration.ofMillis(message.getCatchUpMillis()))
                 : Optional.empty();
     }
 
-    /// {@return the number of streams that wait for an operator}
+    /// {@return the number of parked streams, which wait for a retry or a skip}
     public int parkedStreams() {
         return message.getParkedStreams();
     }
@@ -234,22 +241,24 @@ public final class GroupStatus {
         return Duration.ofMillis(message.getBusyMillis());
     }
 
-    /// {@return the reason why the leader cannot read events; otherwise empty}
+    /// {@return the reason why the group's leader cannot read events or store its state; empty if
+    /// there is no such problem}
     public String problem() {
         return message.getProblem();
     }
 
-    /// {@return the node that leads it}
+    /// {@return the name of the node that leads the group}
     public String leader() {
         return message.getLeader();
     }
 
-    /// {@return the events that were handled since that node began to lead}
+    /// {@return the number of events that were handled since the group's current [#leader] took
+    /// over}
     public long handledEvents() {
         return message.getHandledEvents();
     }
 
-    /// {@return the failed attempts since that node began to lead}
+    /// {@return the number of failed attempts since the group's current [#leader] took over}
     public long failedAttempts() {
         return message.getFailedAttempts();
     }
@@ -259,7 +268,7 @@ public final class GroupStatus {
         return TextFormat.printer().emittingSingleLine(true).printToString(message);
     }
 
-    /// A member of the group.
+    /// The status of one member of a consumer group.
     public static final class Member {
         private final GroupMemberStatus message;
 
@@ -267,37 +276,39 @@ public final class GroupStatus {
             this.message = message;
         }
 
-        /// {@return the name that it gave, or its IP address}
+        /// {@return the [name][Group#member(String)] that the member gave itself, or else its IP
+        /// address}
         public String name() {
             return message.getName();
         }
 
-        /// {@return the node that it is connected to; empty until the leader has heard of it}
+        /// {@return the node that the member is connected to; empty until the group's leader has
+        /// heard of it}
         public String node() {
             return message.getNode();
         }
 
-        /// {@return the generation of its assignment; 0 without one}
+        /// {@return the generation of the member's assignment; 0 without one}
         public long generation() {
             return message.getGeneration();
         }
 
-        /// {@return its share of the streams, from 0 to 1}
+        /// {@return the member's share of the group's streams, from 0 to 1}
         public double share() {
             return message.getShare();
         }
 
-        /// {@return the events that it is working on}
+        /// {@return the number of events that the member is working on}
         public int eventsInFlight() {
             return message.getEventsInFlight();
         }
 
-        /// {@return the age of the oldest batch that it is working on}
+        /// {@return the age of the oldest batch that the member is working on}
         public Duration busyFor() {
             return Duration.ofMillis(message.getBusyMillis());
         }
 
-        /// {@return the events that it has handled since it joined}
+        /// {@return the number of events that the member has handled since it joined}
         public long handledEvents() {
             return message.getHandledEvents();
         }

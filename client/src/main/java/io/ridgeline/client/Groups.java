@@ -26,24 +26,27 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 
-/// The commands for consumer groups. Thread-safe.
+/// Lists and manages consumer groups: pauses, resets and deletes them, and retries or skips their
+/// parked events. Thread-safe.
 ///
 /// All methods block, and throw [RidgelineException], with [ErrorCode#NOT_FOUND] for an unknown
-/// group. Changes need the role `operator`, and are audited.
+/// group. Unless a method says otherwise, changes need the role `operator`, and are audited.
 public final class Groups {
     private final UnaryCalls calls;
     private final Nodes nodes;
 
-    /// Some parked streams.
+    /// A page of the parked streams of a group.
     ///
-    /// @param streams sorted by name; events are sorted by ordinal
+    /// @param streams the streams, sorted by name; for a work queue, its parked events, sorted by
+    ///   ordinal
     /// @param nextPageToken empty on the last page
     public record ParkedPage(List<ParkedStream> streams, String nextPageToken) {}
 
-    /// The result of a retry or a skip.
+    /// The parked streams or events that a retry or a skip has affected.
     ///
-    /// @param streams as they were parked; of the events of a group by event, the oldest 1,000
-    /// @param events the number of all those events; empty for another group
+    /// @param streams the streams as they were parked; for a work queue, the oldest 1,000 of the
+    ///   affected events
+    /// @param events the number of all affected events of a work queue; empty for other groups
     public record Unparked(List<ParkedStream> streams, OptionalInt events) {}
 
     Groups(UnaryCalls calls, Nodes nodes) {
@@ -66,7 +69,7 @@ public final class Groups {
         return groups;
     }
 
-    /// {@return one group, with its members}
+    /// {@return the status of a group, with its members}
     public GroupStatus status(String group) {
         return new GroupStatus(
                 ask(
@@ -95,8 +98,8 @@ public final class Groups {
     }
 
     /// Moves the checkpoint of a group without members forward. A subscriber that stores its own
-    /// checkpoint thereby holds back retention, and shows its lag. Needs only the role `reader`,
-    /// and is not audited.
+    /// checkpoint can use such a group to hold back retention, and to show its lag. Needs only the
+    /// role `reader`, and is not audited.
     ///
     /// @param checkpoint from [EventHandler#onOpaqueCheckpoint], once it is stored for good. One at
     ///   or before the group's checkpoint changes nothing
@@ -112,7 +115,8 @@ public final class Groups {
                                 .build()));
     }
 
-    /// Stops the delivery of events. Members stay connected, and finish the batches that they have.
+    /// Pauses the delivery of a group's events. Members stay connected, and finish the batches that
+    /// they have.
     public GroupChange pause(String group) {
         return new GroupChange(
                 change(
@@ -120,7 +124,7 @@ public final class Groups {
                         PauseGroupRequest.newBuilder().setGroup(Utf8.checked(group)).build()));
     }
 
-    /// Ends a pause.
+    /// Resumes the delivery of a paused group's events.
     public GroupChange resume(String group) {
         return new GroupChange(
                 change(
@@ -128,10 +132,11 @@ public final class Groups {
                         ResumeGroupRequest.newBuilder().setGroup(Utf8.checked(group)).build()));
     }
 
-    /// Moves the checkpoint, and forgets all parked streams. Events that the group had passed
-    /// arrive as a [replay][Delivery#isReplay].
+    /// Moves the checkpoint of a group to a new start, and forgets all its parked streams. Events
+    /// that the group had passed arrive again as a [replay][Delivery#isReplay].
     ///
-    /// @param dryRun whether only to count the events that it would then have to handle
+    /// @param dryRun whether to change nothing, and only count the events that the group would have
+    ///   to handle
     public GroupChange reset(String group, GroupStart start, boolean dryRun) {
         return new GroupChange(
                 once(
@@ -158,10 +163,11 @@ public final class Groups {
                         dryRun));
     }
 
-    /// {@return a page of the parked streams}
+    /// {@return a page of a group's parked streams}
     ///
     /// @param pageToken from the page before; empty for the first one
-    /// @param limit at most 1,000, which is also the most streams that a group can park; 0 for 100
+    /// @param limit the maximum size of the page, up to 1,000; 0 for 100. A group parks at most
+    ///   1,000 streams, but a work queue can park more events
     public ParkedPage parked(String group, String pageToken, int limit) {
         ListParkedStreamsResponse page =
                 ask(
@@ -176,15 +182,17 @@ public final class Groups {
                 page.getNextPageToken());
     }
 
-    /// Continues parked streams with their failed events. If one is not parked, nothing changes.
+    /// Retries the failed events of parked streams, so that these streams continue. If a selected
+    /// stream is not parked, the call fails, and nothing changes.
     ///
     /// @return the streams as they were parked
     public List<ParkedStream> retry(String group, ParkedSelection streams) {
         return retryAndCount(group, streams).streams();
     }
 
-    /// Like [#retry], but also counts the events of a group by event, which may be too many to
-    /// list.
+    /// Retries the failed events of parked streams, and also counts them in a work queue, where
+    /// they may be too many to list. If a selected stream is not parked, the call fails, and
+    /// nothing changes.
     public Unparked retryAndCount(String group, ParkedSelection streams) {
         return unparked(
                 once(
@@ -196,8 +204,9 @@ public final class Groups {
                         false));
     }
 
-    /// Continues parked streams after their failed events, which are never handled. If one is not
-    /// parked, nothing changes.
+    /// Skips the failed events of parked streams, so that these streams continue. The skipped
+    /// events are never handled. If a selected stream is not parked, the call fails, and nothing
+    /// changes.
     ///
     /// @param dryRun whether to change nothing
     /// @return the streams as they were parked
@@ -205,7 +214,9 @@ public final class Groups {
         return skipAndCount(group, streams, dryRun).streams();
     }
 
-    /// Like [#skip], but also counts the events of a group by event, which may be too many to list.
+    /// Skips the failed events of parked streams, and also counts them in a work queue, where they
+    /// may be too many to list. The skipped events are never handled. If a selected stream is not
+    /// parked, the call fails, and nothing changes.
     public Unparked skipAndCount(String group, ParkedSelection streams, boolean dryRun) {
         return unparked(
                 once(

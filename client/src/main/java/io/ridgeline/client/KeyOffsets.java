@@ -50,9 +50,10 @@ public final class KeyOffsets {
         return firstOffset(event.partition()) + event.sequence();
     }
 
-    /// {@return the first offset after a position; 0 for [Position#START]}
+    /// {@return the first offset of the key after a position; 0 for [Position#START]}
     ///
-    /// @param position from a read, a subscription or an append of the key, so in one partition
+    /// @param position from a read, a subscription or an append of the key; it must cover at most
+    ///   one partition
     public long after(Position position) {
         if (position.partitions().isEmpty()) {
             return 0;
@@ -67,10 +68,11 @@ public final class KeyOffsets {
         return first + only.getValue().sequence() + 1;
     }
 
-    /// Finds the position just before an offset, such as one for [Append#expectNone]. Also blocks
-    /// if the offset is higher than all that [#after] has returned.
+    /// Finds the position just before an offset, for example for [Append#expectNone]. May block to
+    /// ask a server if the offset is higher than all that [#after] has returned.
     ///
-    /// @return beyond the end of the key, a position that servers refuse
+    /// @return the position; for an offset beyond the end of the key, a position that servers
+    ///   refuse
     public Position before(long offset) {
         if (offset <= 0) {
             return Position.START;

@@ -10,7 +10,8 @@ import io.ridgeline.api.v1.ReplaceNode;
 import io.ridgeline.api.v1.SplitPartition;
 import java.util.List;
 
-/// A change of the layout, for [Operations#changeLayout] and [Operations#planLayout]. Immutable.
+/// A change of the layout, which assigns partitions to nodes. Pass it to [Operations#changeLayout]
+/// or [Operations#planLayout]. Immutable.
 public final class LayoutChange {
     private final ChangeLayoutRequest request;
 
@@ -30,7 +31,7 @@ public final class LayoutChange {
     /// {@return a change that moves all replicas of a node to a new one}
     ///
     /// @param node the name of the old node, which may have failed
-    /// @param by the name of a running member that is not in the layout
+    /// @param by the name of the new node: a running member that is not in the layout
     public static LayoutChange replace(String node, String by) {
         return new LayoutChange(
                 ChangeLayoutRequest.newBuilder()
@@ -68,7 +69,8 @@ public final class LayoutChange {
                                         .setTo(to)));
     }
 
-    /// {@return a change that ends a partition, and continues its keys in two new ones}
+    /// {@return a change that splits a partition: it ends the partition, and continues its keys in
+    /// two new ones}
     ///
     /// @param partition the number of the parent
     public static LayoutChange split(int partition) {
@@ -77,8 +79,8 @@ public final class LayoutChange {
                         .setSplitPartition(SplitPartition.newBuilder().setPartition(partition)));
     }
 
-    /// {@return a change that ends two partitions of a bucket, and continues their keys in a new
-    /// one}
+    /// {@return a change that merges two partitions of a bucket: it ends both, and continues their
+    /// keys in a new one}
     ///
     /// @param first the parent on whose nodes the child begins
     /// @param second the other parent, which moves there first
@@ -89,7 +91,8 @@ public final class LayoutChange {
                                 MergePartitions.newBuilder().setFirst(first).setSecond(second)));
     }
 
-    /// {@return this split or merge, with a chosen number for its first child} A restore needs it.
+    /// {@return a copy of this split or merge that sets the partition number of its first child} A
+    /// restore needs this to recreate the original numbers.
     ///
     /// @param number above all numbers in use; the second child of a split gets the next one
     /// @throws IllegalStateException for other changes
@@ -105,7 +108,8 @@ public final class LayoutChange {
         return new LayoutChange(numbered);
     }
 
-    /// {@return this change, but refused unless the layout has a version}
+    /// {@return a copy of this change that is refused with [ErrorCode#COMMAND_REFUSED] unless the
+    /// layout has the given version} By default, any version is accepted.
     ///
     /// @param version the version before the change
     public LayoutChange ifVersion(long version) {

@@ -10,7 +10,7 @@ import java.util.List;
 /// @param moves the replicas that move because of the change
 /// @param copyTime the estimated time to copy them
 public record LayoutPlan(LayoutStatus layout, List<LayoutStatus.Move> moves, Duration copyTime) {
-    /// Copies the list.
+    /// Creates a plan with an unmodifiable copy of the list.
     public LayoutPlan {
         moves = List.copyOf(moves);
     }

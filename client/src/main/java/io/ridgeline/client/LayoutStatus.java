@@ -6,9 +6,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/// The nodes that should hold each partition, and how far the cluster is from that.
+/// The layout of a cluster, which says which nodes should hold each partition, and the progress of
+/// the moves towards it.
 ///
-/// @param version 0 until the first change
+/// @param version the version of the layout; 0 until the first change
 /// @param nodes the nodes that may hold partitions, sorted by name
 /// @param partitions sorted by number, with [#SYSTEM_PARTITION] last
 /// @param remainingMoves the moves that are not complete, in the partitions that have a coordinator
@@ -25,7 +26,7 @@ public record LayoutStatus(
     /// The partition that stores the layout: 2147483648 as an unsigned number.
     public static final int SYSTEM_PARTITION = Integer.MIN_VALUE;
 
-    /// Copies the lists.
+    /// Creates a status with unmodifiable copies of the lists.
     public LayoutStatus {
         nodes = List.copyOf(nodes);
         partitions = List.copyOf(partitions);
@@ -37,7 +38,8 @@ public record LayoutStatus(
         return partitions.stream().filter(each -> each.partition() == number).findFirst();
     }
 
-    /// {@return whether a partition has handed its keys on to its children}
+    /// {@return whether a partition has ended in a split or merge, so that its children take the
+    /// writes}
     public boolean hasEnded(Partition parent) {
         return parent.children().stream()
                 .flatMap(child -> partition(child).stream())
@@ -51,7 +53,7 @@ public record LayoutStatus(
     /// @param responds whether it has reported the state of its replicas
     public record Node(String node, String zone, boolean responds) {}
 
-    /// The place of a partition.
+    /// The placement of a partition on nodes, and its parents and children.
     ///
     /// @param partition its number
     /// @param nodes the nodes that should hold it, the preferred coordinator first
@@ -60,7 +62,7 @@ public record LayoutStatus(
     /// @param parents the partitions whose keys it continues, or will continue
     /// @param children the partitions that continue its keys, or will continue them
     /// @param planned whether it waits for its parents to end, which take the writes until then
-    /// @param bucket only partitions of the same bucket can be merged
+    /// @param bucket its bucket; only partitions of the same bucket can be merged
     public record Partition(
             int partition,
             List<String> nodes,
@@ -70,7 +72,7 @@ public record LayoutStatus(
             List<Integer> children,
             boolean planned,
             int bucket) {
-        /// Copies the lists.
+        /// Creates a partition with unmodifiable copies of the lists.
         public Partition {
             nodes = List.copyOf(nodes);
             members = List.copyOf(members);
@@ -79,7 +81,7 @@ public record LayoutStatus(
         }
     }
 
-    /// A replica that moves.
+    /// The move of a replica from one node to another.
     ///
     /// @param partition the number of its partition
     /// @param from the node that deletes its copy; empty if none does

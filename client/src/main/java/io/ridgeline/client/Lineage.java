@@ -16,7 +16,7 @@ import java.util.TreeSet;
 /// @param parents for each partition, those whose keys it continues: one after a split, two after a
 ///   merge, and none for a partition that the cluster was founded with
 public record Lineage(SortedMap<Integer, List<Integer>> parents) {
-    /// Copies the collections.
+    /// Creates a lineage with unmodifiable copies of the collections.
     public Lineage {
         SortedMap<Integer, List<Integer>> copy = new TreeMap<>();
         parents.forEach((partition, own) -> copy.put(partition, List.copyOf(own)));
@@ -47,7 +47,8 @@ public record Lineage(SortedMap<Integer, List<Integer>> parents) {
         return parents.getOrDefault(partition, List.of());
     }
 
-    /// {@return two children after a split, one after a merge, and none for a live partition}
+    /// {@return the children of a partition: two after a split, one after a merge, and none for a
+    /// live partition}
     public List<Integer> childrenOf(int partition) {
         return parents.keySet().stream()
                 .filter(each -> parentsOf(each).contains(partition))

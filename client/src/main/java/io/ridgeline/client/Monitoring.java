@@ -29,7 +29,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 
-/// Shows operators the state of a cluster. Needs the role `operator` or `admin`. Thread-safe.
+/// Reports the state of a cluster to operators. Needs the role `operator` or `admin`. Thread-safe.
 ///
 /// Each method asks all members at the same time, at the addresses that they advertise, and blocks
 /// for a few seconds at most for those that do not answer. If all are too slow, it asks again until
@@ -43,7 +43,7 @@ public final class Monitoring {
     private final UnaryCalls calls;
     private final MemberCalls members;
 
-    /// The answers of all members.
+    /// The answers of all nodes to one request, and the failures of those that did not answer.
     ///
     /// @param <T> the type of an answer
     /// @param byNode the answers, by the name of the node
@@ -154,7 +154,7 @@ public final class Monitoring {
                         .thenApply(ListAuditRecordsResponse::getRecordsList));
     }
 
-    /// {@return each node's material for a bug report, as texts by file name}
+    /// {@return each node's diagnostics for a bug report, as a map from file name to content}
     public Answers<Map<String, String>> diagnostics() {
         return askAll((node, address) ->
                 members.ask(

@@ -27,7 +27,7 @@ public record NodeStatus(
         List<Member> members,
         List<String> warnings) {
 
-    /// Copies the lists.
+    /// Creates a status with unmodifiable copies of the lists.
     public NodeStatus {
         partitions = List.copyOf(partitions);
         members = List.copyOf(members);
@@ -45,11 +45,11 @@ public record NodeStatus(
         this(node, cluster, version, ready, partitions, members, List.of());
     }
 
-    /// A partition as the node sees it.
+    /// The state of a partition, as the answering node sees it.
     ///
     /// @param partition its number
     /// @param coordinator the node that coordinates it; empty if none is known
-    /// @param epoch of that coordinator
+    /// @param epoch the epoch of the coordinator
     /// @param watermark the sequence of the last confirmed event; -1 without events
     /// @param replicas the nodes that hold its log, sorted
     /// @param role the role of the answering node
@@ -66,7 +66,7 @@ public record NodeStatus(
             long unconfirmedEntries,
             int logVersion,
             List<Integer> children) {
-        /// Copies the lists.
+        /// Creates a partition with unmodifiable copies of the lists.
         public Partition {
             replicas = List.copyOf(replicas);
             children = List.copyOf(children);
@@ -100,7 +100,8 @@ public record NodeStatus(
     /// @param state alive, suspect or down
     /// @param startedAt when its process started, if that is known
     /// @param clientAddress where clients reach it, as HOST:PORT; empty if not known
-    /// @param protocol which protocol it speaks with other nodes, if that is known
+    /// @param protocol the versions of the protocol between nodes that it supports, if they are
+    ///   known
     public record Member(
             String node,
             String state,
@@ -108,12 +109,12 @@ public record NodeStatus(
             String clientAddress,
             Optional<Protocol> protocol) {}
 
-    /// The versions of the protocol between nodes that a node speaks.
+    /// The range of versions that a node supports of the protocol between nodes.
     ///
-    /// @param min the lowest
-    /// @param max the highest
-    /// @param used the one that the answering node uses with it; 0 if they share none, and so do
-    ///   not talk to each other
+    /// @param min the lowest supported version
+    /// @param max the highest supported version
+    /// @param used the version that the answering node uses with it; 0 if they share none, and so
+    ///   do not talk to each other
     public record Protocol(int min, int max, int used) {}
 
     static NodeStatus of(GetStatusResponse message) {

@@ -51,18 +51,18 @@ public final class Operations {
         return layout;
     }
 
-    /// {@return the effect that a change would have} Changes nothing.
+    /// {@return the effect that a change of the layout would have, without making it}
     ///
     /// @param change the change
     public LayoutPlan planLayout(LayoutChange change) {
         return changeLayout(change, true);
     }
 
-    /// Stores a new layout. The replicas move afterwards, while reads and writes continue. They
-    /// have arrived once [#layout] has at least the new version and is settled.
+    /// Stores a new layout. The replicas move afterwards, while reads and writes continue. The
+    /// moves are complete once [#layout] has at least the new version and is settled.
     ///
     /// @param change the change
-    /// @return its effect; without moves if it had been made before
+    /// @return the effect of the change; without moves if the same change had been made before
     public LayoutPlan changeLayout(LayoutChange change) {
         return changeLayout(change, false);
     }
@@ -76,7 +76,8 @@ public final class Operations {
                                 dryRun)));
     }
 
-    /// {@return the versions that the nodes support and the logs use, and what blocks an upgrade}
+    /// {@return the progress of an upgrade: the versions that the nodes support and the logs use,
+    /// and any obstacles}
     ///
     /// Asks all nodes, and waits up to two seconds for those that do not answer.
     public UpgradeStatus upgradeStatus() {
@@ -95,7 +96,7 @@ public final class Operations {
     /// Makes another node the coordinator of a partition. Writes wait for a moment, but none fails.
     /// The partition stays there until that node stops, fails or falls sick.
     ///
-    /// @param partition its number
+    /// @param partition the number of the partition
     /// @param node the name of a node that holds the partition and has caught up
     public void transfer(int partition, String node) {
         transfer(partition, node, false);
@@ -104,7 +105,7 @@ public final class Operations {
     /// Makes a node the coordinator of a partition without the consent of the previous one, which
     /// may hang. Acknowledged events are kept. Prefer [#transfer], which lets no write fail.
     ///
-    /// @param partition its number
+    /// @param partition the number of the partition
     /// @param node the name of a node that holds the partition
     public void takeOver(int partition, String node) {
         transfer(partition, node, true);
@@ -125,14 +126,15 @@ public final class Operations {
     /// from other replicas. Reads and writes continue. Blocks until each node has read its replica,
     /// however long that takes; a node that does not answer is part of the report.
     ///
-    /// @param partition its number
+    /// @param partition the number of the partition
     /// @param dryRun whether to repair nothing
     /// @throws IllegalArgumentException if there is no such partition
     public PartitionReport verify(int partition, boolean dryRun) {
         return new ClusterVerifier(client, unaryCalls).verify(partition, dryRun);
     }
 
-    /// Verifies all partitions one after the other, as [#verify] does.
+    /// Verifies and repairs the replicas of all partitions, one partition after the other. Blocks
+    /// until all are done, while reads and writes continue. See [#verify] for the checks.
     ///
     /// @param dryRun whether to repair nothing
     /// @param reports receives the report of each partition as soon as it is done
@@ -156,7 +158,8 @@ public final class Operations {
                 client.partitions());
     }
 
-    /// {@return the commands for partitions that have lost their quorum, in their present state}
+    /// {@return the last-resort commands for partitions that have lost their quorum} Asks all nodes
+    /// for their state, and the commands act on that state.
     public QuorumRecovery recovery() {
         return new QuorumRecovery(client, unaryCalls, health());
     }
@@ -165,7 +168,8 @@ public final class Operations {
     /// progress. Refused if fewer than a quorum of intact copies would remain.
     ///
     /// @param partition the number of its partition
-    /// @param node the name of its node. If that coordinates the partition, it hands it over first
+    /// @param node the name of its node. If that node coordinates the partition, it hands the
+    ///   partition over first
     /// @param action the change
     /// @param dryRun whether only to check that the change is possible
     public void changeReplica(int partition, String node, ReplicaAction action, boolean dryRun) {
@@ -185,7 +189,7 @@ public final class Operations {
     /// replicas changes, or adaptive quorums change them. With N replicas, `write + takeover` must
     /// exceed N, and `takeover` must exceed N / 2; other values are refused.
     ///
-    /// @param partition its number
+    /// @param partition the number of the partition
     /// @param write the number of replicas that must have a write on disk before it is acknowledged
     /// @param takeover the number of replicas that a node needs to become the coordinator
     /// @param dryRun whether only to check that the change is possible
@@ -231,7 +235,9 @@ public final class Operations {
         skip(event.partition(), new Position.Place(event.history(), event.sequence()), reason);
     }
 
-    /// Hides an event that consumers cannot process, as [#skip(RecordedEvent, String)] does.
+    /// Hides the event at a place in a partition, because consumers cannot process it. This cannot
+    /// be undone. Readers and subscribers get a [placeholder][RecordedEvent#isSkipped] instead. See
+    /// [#skip(RecordedEvent, String)] for reads from a node that lags behind.
     ///
     /// @param partition the number of its partition
     /// @param place its place there. A place in another history is refused with
@@ -249,9 +255,9 @@ public final class Operations {
                                 .build()));
     }
 
-    /// Lets the logs of all partitions use the newest version, once all nodes run the new release.
-    /// They cannot go back to the earlier release afterwards. See [#upgradeStatus] for the
-    /// obstacles.
+    /// Finishes an upgrade: lets the logs of all partitions use the newest version, once all nodes
+    /// run the new release. The nodes cannot go back to the earlier release afterwards. See
+    /// [#upgradeStatus] for the obstacles.
     ///
     /// @return the reasons why partitions could not be finished, by their numbers; empty if all
     ///   logs use the newest version

@@ -3,9 +3,9 @@ package io.ridgeline.client;
 import io.ridgeline.client.internal.Utf8;
 import java.util.Collection;
 
-/// Some of the parked streams of a group. Immutable.
+/// A selection of a group's parked streams, for [Groups#retry] and [Groups#skip]. Immutable.
 public final class ParkedSelection {
-    /// All streams that are parked.
+    /// The selection of all parked streams of a group.
     public static final ParkedSelection ALL =
             new ParkedSelection(io.ridgeline.api.v1.ParkedSelection.newBuilder().setAll(true));
 
@@ -15,7 +15,8 @@ public final class ParkedSelection {
         this.message = message.build();
     }
 
-    /// {@return one stream} In a group by event, these are all its parked events.
+    /// {@return a selection of one parked stream} In a work queue, it selects all parked events of
+    /// the stream.
     ///
     /// @param partitionKey empty unless streams of this name are parked under several keys
     public static ParkedSelection stream(String stream, String partitionKey) {
@@ -27,8 +28,8 @@ public final class ParkedSelection {
         return new ParkedSelection(message);
     }
 
-    /// {@return one stream, but only while it is parked at a version} So a repeated command cannot
-    /// skip a second event.
+    /// {@return a selection of one stream that applies only while the stream is parked at the given
+    /// version} A repeated command therefore cannot skip a second event.
     public static ParkedSelection event(String stream, String partitionKey, long version) {
         io.ridgeline.api.v1.ParkedSelection.Builder message =
                 stream(stream, partitionKey).message.toBuilder();
@@ -36,7 +37,8 @@ public final class ParkedSelection {
         return new ParkedSelection(message);
     }
 
-    /// {@return streams that were listed, but only while they are parked at the same events}
+    /// {@return a selection of streams from [Groups#parked] that applies only while they are parked
+    /// at the listed events}
     ///
     /// @param streams 1 to 1,000
     public static ParkedSelection of(Collection<ParkedStream> streams) {
@@ -48,7 +50,7 @@ public final class ParkedSelection {
         return new ParkedSelection(message);
     }
 
-    /// {@return the streams of both selections}
+    /// {@return a selection with the streams of both this selection and the given one}
     public ParkedSelection and(ParkedSelection other) {
         return new ParkedSelection(message.toBuilder().mergeFrom(other.message));
     }

@@ -3,8 +3,8 @@ package io.ridgeline.client;
 import io.ridgeline.api.forms.Micros;
 import java.time.Instant;
 
-/// A stream of a group with an event that has failed too often. Its later events wait. In a [group
-/// by event][Group#byEvent], only that event is parked.
+/// A stream that a consumer group has set aside, because one of its events has failed too often.
+/// Its later events wait. In a [work queue][Group#byEvent], only the failed event is parked.
 public final class ParkedStream {
     private final io.ridgeline.api.v1.ParkedStream message;
 
@@ -12,12 +12,12 @@ public final class ParkedStream {
         this.message = message;
     }
 
-    /// {@return the stream}
+    /// {@return the name of the parked stream}
     public String stream() {
         return message.getStream();
     }
 
-    /// {@return its partition key}
+    /// {@return the partition key of the parked stream}
     public String partitionKey() {
         return message.getPartitionKey().isEmpty() ? stream() : message.getPartitionKey();
     }
@@ -37,7 +37,7 @@ public final class ParkedStream {
         return message.getError();
     }
 
-    /// {@return the number of attempts}
+    /// {@return the number of failed attempts to handle the event}
     public int attempts() {
         return message.getAttempts();
     }

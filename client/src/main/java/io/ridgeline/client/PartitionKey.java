@@ -7,8 +7,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
 
-/// The events of a partition key, which have one order: the scope of a decision by query.
-/// Thread-safe. Its methods block, and throw [RidgelineException].
+/// Queries the events of one partition key. These events have a single order, so a decision can
+/// depend on a query across their streams. Thread-safe. Its methods block, and throw
+/// [RidgelineException].
 ///
 /// ```java
 /// QueryResult seen = client.key("university").read(enrolment);
@@ -31,12 +32,12 @@ public final class PartitionKey {
         this.source = Source.key(key);
     }
 
-    /// {@return all events that match a query}
+    /// {@return all events of the partition key that match a query}
     public QueryResult read(Query query) {
         return read(query, Position.START);
     }
 
-    /// {@return the events after a position that match a query}
+    /// {@return the events of the partition key that follow a position and match a query}
     ///
     /// @param after usually the position of an earlier result
     public QueryResult read(Query query, Position after) {
@@ -47,8 +48,9 @@ public final class PartitionKey {
         }
     }
 
-    /// {@return the loop that reads the matches of a query, decides, and appends unless there are
-    /// new ones} Does not block.
+    /// {@return a runner for commands that decide on the events of this key that match a query}
+    /// Each command reads the matches, decides, and appends unless there are new matches. This
+    /// method does not block.
     ///
     /// @param <S> the type of the state, which must be immutable
     /// @param initial the state without events
@@ -58,8 +60,8 @@ public final class PartitionKey {
         return new Decisions<>(client, key, initial, evolve, ConflictRetries.DEFAULT, null);
     }
 
-    /// {@return the first event, in the order of the key, that happened at or after a time} See
-    /// [Read#since] for its cost.
+    /// {@return the first event, in the order of the key, that happened at or after a time} The
+    /// server scans the key's events to find it; see [Read#since].
     public Optional<RecordedEvent> firstAt(Instant time) {
         return client.read(source).since(time).first();
     }

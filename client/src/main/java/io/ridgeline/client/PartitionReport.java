@@ -9,7 +9,7 @@ import java.util.List;
 ///   replicas
 /// @param replicas sorted by node; empty if no node with a replica has answered
 public record PartitionReport(int partition, long comparedEntries, List<Replica> replicas) {
-    /// Copies the list.
+    /// Creates a report with an unmodifiable copy of the list.
     public PartitionReport {
         replicas = List.copyOf(replicas);
     }
@@ -32,11 +32,12 @@ public record PartitionReport(int partition, long comparedEntries, List<Replica>
         INTACT,
         /// Damaged entries were restored from other replicas, and no problem is left.
         REPAIRED,
-        /// Its node did not answer, or could not finish.
+        /// The replica's node did not answer, or could not finish.
         UNVERIFIED,
-        /// Entries cannot be read, or its log, indexes and watermark contradict each other.
+        /// Entries of the replica cannot be read, or its log, indexes and watermark contradict each
+        /// other.
         DAMAGED,
-        /// Its confirmed entries are not those of the other replicas.
+        /// The replica's confirmed entries differ from those of the other replicas.
         DIFFERENT
     }
 
@@ -57,7 +58,7 @@ public record PartitionReport(int partition, long comparedEntries, List<Replica>
             long repairedEntries,
             List<String> problems,
             String nextStep) {
-        /// Copies the list.
+        /// Creates the findings with an unmodifiable copy of the list.
         public Replica {
             problems = List.copyOf(problems);
         }

@@ -16,47 +16,49 @@ public final class PendingTimer {
         this.message = message;
     }
 
-    /// {@return the timer in a message of the gRPC API}
+    /// {@return a pending timer that wraps a message of the gRPC API}
     public static PendingTimer of(io.ridgeline.api.v1.PendingTimer message) {
         return new PendingTimer(message);
     }
 
-    /// {@return the stream to which it appends its event}
+    /// {@return the stream to which the timer appends its event}
     public String stream() {
         return message.getStream();
     }
 
-    /// {@return the partition key, which is the stream unless the writer chose another one}
+    /// {@return the partition key, which is the name of the timer's stream unless the writer chose
+    /// another one}
     public String partitionKey() {
         return message.getPartitionKey().isEmpty() ? stream() : message.getPartitionKey();
     }
 
-    /// {@return its name among the timers of the stream}
+    /// {@return the name of the timer, which is unique within its stream}
     public String name() {
         return message.getName();
     }
 
-    /// {@return the id that tells it from earlier and later timers with the same name}
+    /// {@return the id that distinguishes this timer from earlier and later timers with the same
+    /// name}
     public UUID id() {
         return Ids.decode(message.getId());
     }
 
-    /// {@return the type of its event}
+    /// {@return the type of the event that the timer appends}
     public String type() {
         return message.getType();
     }
 
-    /// {@return the time before which it does not fire, to the microsecond}
+    /// {@return the time before which the timer does not fire, to the microsecond}
     public Instant dueAt() {
         return Micros.toInstant(message.getDueMicros());
     }
 
-    /// {@return the commit time at which it was set}
+    /// {@return the commit time at which the timer was set}
     public Instant setAt() {
         return Micros.toInstant(message.getSetMicros());
     }
 
-    /// {@return the tags of its event, sorted; none for a user without the role `reader`}
+    /// {@return the tags of the timer's event, sorted; none for a user without the role `reader`}
     public List<Tag> tags() {
         return message.getTagsList().stream()
                 .map(tag -> new Tag(tag.getKey(), tag.getValue()))
@@ -64,22 +66,24 @@ public final class PendingTimer {
                 .toList();
     }
 
-    /// {@return the id of its event's schema; 0 for none}
+    /// {@return the schema id of the timer's event; 0 for none}
     public int schemaId() {
         return message.getSchemaId();
     }
 
-    /// {@return the metadata of its event, read-only; empty for a user without the role `reader`}
+    /// {@return the metadata of the timer's event, read-only; empty for a user without the role
+    /// `reader`}
     public ByteBuffer metadata() {
         return message.getMetadata().asReadOnlyByteBuffer();
     }
 
-    /// {@return whether it fires only after [Timers#resume]}
+    /// {@return whether the timer is paused, so that it fires only after [Timers#resume]}
     public boolean isPaused() {
         return message.getPaused();
     }
 
-    /// {@return whether its due time had passed, by the clocks of the cluster}
+    /// {@return whether the timer's due time had passed when it was listed, by the clocks of the
+    /// cluster}
     public boolean isDue() {
         return message.getDue();
     }

@@ -9,32 +9,33 @@ import java.util.TreeMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/// A place in several partitions: what was seen of each. A checkpoint of a subscription, or what a
-/// read must at least show. [#toString] and [#parse] are a stable form to store.
+/// A position in the event log, made up of the last sequence that was seen in each partition. It
+/// serves as the checkpoint of a subscription, or as the point that a read must include. To store
+/// it, use [#toString] and [#parse], whose format is stable.
 ///
-/// A position is good for its own cluster, and for those that were restored from a backup with the
-/// events up to there. Others refuse it with [ErrorCode#HISTORY_MISMATCH].
+/// A position is valid in its own cluster, and in clusters that were restored from a backup with
+/// the events up to it. Other clusters refuse it with [ErrorCode#HISTORY_MISMATCH].
 ///
 /// The position of a read of [Source#key] remembers its key, so that [Append#expectNone] cannot use
-/// it with another one. This plays no part in `equals`.
+/// it with another one. The key plays no part in `equals`.
 ///
 /// @param cluster the id of the cluster; null if it is not known, and is not to be checked
 /// @param partitions per partition the last sequence that was seen; those that are not named are at
 ///   their beginning. However, a place in the child of a split or merge, even before its first
 ///   event, implies that all of its ancestors were seen to their end
 public record Position(@Nullable UUID cluster, SortedMap<Integer, Place> partitions) {
-    /// Before the first event of every partition.
+    /// The position before the first event of every partition.
     public static final Position START = new Position(null, new TreeMap<>());
 
-    /// Copies the map.
+    /// Creates a position with an unmodifiable copy of the map.
     public Position {
         if (!(partitions instanceof QueriedPlaces)) {
             partitions = Collections.unmodifiableSortedMap(new TreeMap<>(partitions));
         }
     }
 
-    /// Creates a position that names no cluster, so every cluster accepts it whose partitions have
-    /// these histories and sequences.
+    /// Creates a position without a cluster id. Any cluster accepts it, provided that its
+    /// partitions have these histories and sequences.
     ///
     /// @param partitions per partition the last sequence that was seen
     public Position(SortedMap<Integer, Place> partitions) {
@@ -45,12 +46,12 @@ public record Position(@Nullable UUID cluster, SortedMap<Integer, Place> partiti
     ///
     /// @param history the history that the sequence belongs to; 0 unless a last-resort repair has
     ///   raised it
-    /// @param sequence of the last event that was seen; -1 for none
+    /// @param sequence the sequence of the last event that was seen; -1 for none
     public record Place(int history, long sequence) {}
 
-    /// Reads what [#toString] wrote.
+    /// Parses a position from the text that [#toString] returns.
     ///
-    /// @throws IllegalArgumentException if it is something else
+    /// @throws IllegalArgumentException if the text is not a position
     public static Position parse(String text) {
         var message = PositionText.parse(text);
         Position plain = PositionCodec.decode(message);
@@ -62,9 +63,10 @@ public record Position(@Nullable UUID cluster, SortedMap<Integer, Place> partiti
                 new QueriedPlaces(plain.partitions, message.getPartitions(0).getKeyHash()));
     }
 
-    /// {@return the stable form: the id of the cluster and `/`, if it is known, and then
-    /// `PARTITION:HISTORY:SEQUENCE` separated by commas; empty for [#START]} The position of a read
-    /// of [Source#key] begins with `k`, a hash of the key and `@`.
+    /// {@return the position as text that can be stored and passed to [#parse]: the id of the
+    /// cluster and `/`, if it is known, and then `PARTITION:HISTORY:SEQUENCE` separated by commas;
+    /// empty for [#START]} The position of a read of [Source#key] begins with `k`, a hash of the
+    /// key and `@`.
     @Override
     public String toString() {
         var message = PositionCodec.encode(this).toBuilder();

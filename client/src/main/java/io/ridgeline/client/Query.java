@@ -27,7 +27,9 @@ public record Query(List<Item> items) {
 
     private static final Query ALL = new Query(List.of(new Item(Set.of(), Set.of())));
 
-    /// @throws IllegalArgumentException without items
+    /// Creates a query with an unmodifiable copy of the items.
+    ///
+    /// @throws IllegalArgumentException if there are no items
     public Query {
         if (items.isEmpty()) {
             throw new IllegalArgumentException(
@@ -38,10 +40,10 @@ public record Query(List<Item> items) {
 
     /// One alternative of a query.
     ///
-    /// @param types the event has one of them; empty for any type
-    /// @param tags the event has all of them
+    /// @param types the types, of which an event must have one; empty for any type
+    /// @param tags the tags, all of which an event must have
     public record Item(Set<String> types, Set<Tag> tags) {
-        /// Copies the sets.
+        /// Creates an item with sorted, unmodifiable copies of the sets.
         public Item {
             types = Collections.unmodifiableSet(new TreeSet<>(types));
             tags = Collections.unmodifiableSet(new TreeSet<>(tags));
@@ -58,7 +60,7 @@ public record Query(List<Item> items) {
         return ALL.tag(key, value);
     }
 
-    /// {@return a query for the events that have one of some types}
+    /// {@return a query for the events that have one of the given types}
     public static Query ofTypes(String... types) {
         return ALL.types(types);
     }
@@ -75,8 +77,8 @@ public record Query(List<Item> items) {
         });
     }
 
-    /// {@return a query in which each item requires one of these types, instead of its earlier
-    /// ones}
+    /// {@return a query in which each item requires one of the given types} They replace the types
+    /// that the items had.
     public Query types(String... types) {
         return withEachItem(item -> new Item(new TreeSet<>(List.of(types)), item.tags));
     }
@@ -89,7 +91,7 @@ public record Query(List<Item> items) {
         return new Query(Stream.concat(items.stream(), other.items.stream()).toList());
     }
 
-    /// {@return whether an event with a type and some tags matches}
+    /// {@return whether an event with the given type and tags matches this query}
     public boolean matches(String type, Collection<Tag> tags) {
         return items.stream()
                 .anyMatch(item ->

@@ -4,10 +4,10 @@ import java.util.List;
 
 /// The events that match a query.
 ///
-/// @param events in the order of the key
+/// @param events the matching events, in the order of their partition key
 /// @param position the end of the range that was searched, for [Append#expectNone]
 public record QueryResult(List<RecordedEvent> events, Position position) {
-    /// Copies the list.
+    /// Creates a result with an unmodifiable copy of the list.
     public QueryResult {
         events = List.copyOf(events);
     }

@@ -31,8 +31,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The last resort for partitions that have lost their quorum for good, and the return of the
-/// replicas that were left out. A recovery can lose acknowledged events, and cannot be undone.
+/// Recovers partitions that have lost their quorum for good, as a last resort, and brings back the
+/// replicas that a recovery has left out. A recovery can lose acknowledged events, and cannot be
+/// undone.
 ///
 /// All methods block. They act on the state of the cluster when this object was created, and the
 /// servers refuse them with [ErrorCode#COMMAND_REFUSED] if a log has changed since.
@@ -77,7 +78,7 @@ public final class QuorumRecovery {
     /// Finds out what a recovery would lose, and whether the servers would allow it. Changes
     /// nothing.
     ///
-    /// @param partitions their numbers
+    /// @param partitions the numbers of the partitions to recover
     /// @param from the node whose logs to continue with; null for the best log of each partition
     /// @return the plan
     public RecoveryPlan plan(Collection<Integer> partitions, @Nullable String from) {
@@ -202,7 +203,7 @@ public final class QuorumRecovery {
     /// @param partition the number of the partition; the system partition has no such events
     /// @param node the node of the replica
     /// @param sink receives the events in their order
-    /// @return their number
+    /// @return the number of events that the sink has received
     public long export(int partition, String node, Consumer<RecordedEvent> sink) {
         if (partition < 0) {
             return 0;
@@ -226,12 +227,13 @@ public final class QuorumRecovery {
         return count;
     }
 
-    /// Reads the erasures that a fenced replica has after the fork. The recovery may have undone
-    /// them, so pass the result to [Erase#events] before the [#rejoin]. Needs the role `admin`.
+    /// Lists the events that a fenced replica has erased after its history forked from the
+    /// recovered one. The recovery may have undone these erasures, so pass the result to
+    /// [Erase#events] before the [#rejoin]. Needs the role `admin`.
     ///
     /// @param partition the number of the partition
     /// @param node the node of the replica
-    /// @return the events that they name
+    /// @return the erased events
     public List<EventKey> erasedEvents(int partition, String node) {
         List<EventKey> events = new ArrayList<>();
         if (partition < 0) {

@@ -15,42 +15,44 @@ public interface RangeHandler {
     /// The number of ranges in a shared group.
     int SHARED_RANGES = 128;
 
-    /// The position of a range.
+    /// The position of a hash range of a consumer group.
     ///
-    /// @param index from 0
+    /// @param index the number of the range, from 0
     /// @param generation higher for each later owner of the range
-    /// @param ordinal all events of the range up to it are handled
+    /// @param ordinal the ordinal up to which all events of the range are handled
     /// @param isCaughtUp whether its streams that are not parked have come close to the present in
     ///   this generation
     /// @param hasParked whether one of its streams is parked, or is catching up after that
     record Range(int index, long generation, long ordinal, boolean isCaughtUp, boolean hasParked) {}
 
-    /// The positions in the database.
+    /// The positions that a [RangeHandler] has stored in its database.
     ///
-    /// @param ordinals by range; −1 to begin with the oldest event
+    /// @param ordinals the stored ordinal of each range, by its index; −1 to begin with the oldest
+    ///   event
     /// @param seen at most 128 positions with the newest events that the database has seen in each
-    ///   partition. If one is lost, the member ends with [ErrorCode#HISTORY_MISMATCH]
+    ///   partition. If the cluster has lost one of these events, the member ends with
+    ///   [ErrorCode#HISTORY_MISMATCH]
     record Stored(Map<Integer, Long> ordinals, List<Position> seen) {}
 
-    /// An event with its range.
+    /// An event with the hash range that its stream belongs to.
     ///
     /// @param recorded the event
     /// @param range the index of its range
     /// @param overtakes whether an earlier event of the range may be unhandled. If so, store the
     ///   ordinal for its stream, and otherwise for its range
     record Event(RecordedEvent recorded, int range, boolean overtakes) {
-        /// {@return its place in its partition, for [Stored#seen]} The [placeholder of a trimmed
-        /// event][RecordedEvent#isTrimmed] has none.
+        /// {@return the event's place in its partition, for [Stored#seen]} The [placeholder of a
+        /// trimmed event][RecordedEvent#isTrimmed] has none.
         public Position.Place place() {
             return new Position.Place(recorded.history(), recorded.sequence());
         }
     }
 
-    /// Fences the earlier owners of some ranges, and reads their positions. Called before any of
-    /// their events.
+    /// Fences the earlier owners of the ranges that this member takes over, and reads their stored
+    /// positions. Called before any of their events.
     ///
     /// @param cluster the cluster of the events that follow
-    /// @param ranges with their checkpoints in the group
+    /// @param ranges the ranges, with their checkpoints in the group
     /// @return a position for each of the ranges
     /// @throws Exception to leave the group for a moment, and try again
     Stored take(UUID cluster, List<Range> ranges) throws Exception;
@@ -58,12 +60,13 @@ public interface RangeHandler {
     /// Handles events in their order, and stores their positions in the same transaction.
     ///
     /// @param events at least one
-    /// @throws Exception to get them again one by one, which finds the one that fails
+    /// @throws Exception to have the events delivered again one by one, which isolates the event
+    ///   that fails
     void onEvents(List<Event> events, Delivery delivery) throws Exception;
 
-    /// Takes the positions that follow from the handled events, to store them now and then. Called
-    /// on the client's own thread, so it must not block.
+    /// Receives the positions that the ranges have reached, which the handler should store from
+    /// time to time. Called on the client's own thread, so it must not block.
     ///
-    /// @param ranges all that the member has taken and not lost
+    /// @param ranges all ranges that the member has taken over and still owns
     void onProgress(List<Range> ranges);
 }

@@ -75,7 +75,7 @@ public final class Read {
         return this;
     }
 
-    /// Starts behind a position, such as that of a subscription or of an [AppendResult].
+    /// Starts after a position, such as that of a subscription or of an [AppendResult].
     ///
     /// @param position the last position that was seen
     public Read after(Position position) {
@@ -85,7 +85,7 @@ public final class Read {
         return this;
     }
 
-    /// Guarantees the *cluster order* for [Source#all]: that of the
+    /// Returns the events of [Source#all] in the *cluster order*, which is the order of their
     /// [ordinals][RecordedEvent#ordinal]. It is the same for all ordered readers, and has causes
     /// before their effects. Other sources always have this order.
     ///
@@ -97,8 +97,8 @@ public final class Read {
         return this;
     }
 
-    /// Continues an [#ordered] read or subscription. A [#backward] read begins with the last event
-    /// before the checkpoint. Implies [#ordered].
+    /// Starts at the checkpoint of an earlier [#ordered] read or subscription. A [#backward] read
+    /// begins with the last event before the checkpoint. Implies [#ordered].
     ///
     /// @param checkpoint from [EventIterator#checkpoint] or [EventHandler#onOpaqueCheckpoint];
     ///   empty for the beginning. Other clusters refuse it with [ErrorCode#HISTORY_MISMATCH]
@@ -136,33 +136,34 @@ public final class Read {
         return this;
     }
 
-    /// Returns only streams with this prefix. Several prefixes are alternatives.
+    /// Returns only the events of streams whose names begin with a prefix. With several prefixes, a
+    /// stream must match one of them.
     ///
-    /// @param prefix of the stream
+    /// @param prefix the beginning of the names
     public Read streamPrefix(String prefix) {
         filter.addStreamPrefixes(Utf8.checked(prefix));
         return this;
     }
 
-    /// Returns only events of this type. Several types are alternatives.
+    /// Returns only the events of a type. With several types, an event must have one of them.
     ///
-    /// @param type the type, which may be that of placeholders
+    /// @param type the event type, which may also be that of placeholders, such as `$skipped`
     public Read type(String type) {
         filter.addTypes(Utf8.checked(type));
         return this;
     }
 
-    /// Returns only events with this tag. Several tags must all be present.
+    /// Returns only the events with a tag. With several tags, an event must have all of them.
     ///
-    /// @param key of the tag
-    /// @param value of the tag
+    /// @param key the key of the tag
+    /// @param value the value of the tag
     public Read tag(String key, String value) {
         filter.addTagsBuilder().setKey(Utf8.checked(key)).setValue(Utf8.checked(value));
         return this;
     }
 
-    /// Includes the [notices of erasures][RecordedEvent#isErasureNotice] in the selected streams,
-    /// whatever the types and tags.
+    /// Also returns the [erasure notices][RecordedEvent#isErasureNotice] of the selected streams,
+    /// regardless of the filters on types and tags. By default, a read returns no notices.
     ///
     /// @throws IllegalStateException if the source is a single stream
     public Read erasureNotices() {
@@ -190,7 +191,7 @@ public final class Read {
         return this;
     }
 
-    /// Limits the number of events.
+    /// Sets the maximum number of events to return. By default, there is no limit.
     ///
     /// @param count at least 0
     public Read limit(long count) {
@@ -202,8 +203,8 @@ public final class Read {
     }
 
     /// Returns the newest events first, from the end or from the start that was set. For
-    /// [Source#all], it implies [#ordered], unless the read is [#local]: that one merges the events
-    /// that are confirmed at the moment, works without a quorum, and has no checkpoints.
+    /// [Source#all], it implies [#ordered], unless the read is [#local]. A local read merges the
+    /// events that are confirmed at the moment, works without a quorum, and has no checkpoints.
     ///
     /// @throws IllegalStateException for [Source#key]
     public Read backward() {
@@ -214,21 +215,24 @@ public final class Read {
         return this;
     }
 
-    /// Includes all events that anyone has successfully appended before the read began.
+    /// Makes the read linearizable: it includes all events that anyone has successfully appended
+    /// before it began. By default, it is only certain to include the events that this client has
+    /// written or read.
     public Read linearizable() {
         consistency = Consistency.LINEARIZABLE;
         return this;
     }
 
-    /// Returns the confirmed events of the answering node, without waiting for others. They may
-    /// lack events that this client has written or read.
+    /// Returns the confirmed events that the answering node has, without waiting for other nodes.
+    /// The result may lack events that this client has written or read.
     public Read local() {
         consistency = Consistency.LOCAL;
         return this;
     }
 
-    /// Also includes the events up to a position, such as [AppendResult#position] of another
-    /// client.
+    /// Makes the read include at least the events up to a position, such as the
+    /// [AppendResult#position] of another client, in addition to those that this client has written
+    /// or read. It replaces an earlier call of [#linearizable] or [#local].
     ///
     /// @param position the position to include
     public Read atLeast(Position position) {
@@ -237,7 +241,7 @@ public final class Read {
         return this;
     }
 
-    /// {@return the events} Close the iterator, unless you read it to its end.
+    /// {@return an iterator over the events of this read} Close it, unless you read it to its end.
     ///
     /// @throws IllegalStateException for a backward read with [#after]
     public EventIterator iterator() {

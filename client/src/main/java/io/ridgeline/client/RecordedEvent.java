@@ -154,7 +154,7 @@ public final class RecordedEvent {
         return index().afterGap;
     }
 
-    /// {@return the id}
+    /// {@return the id of the event, which is unique within its partition key}
     public UUID id() {
         index();
         ByteBuffer bytes = bytes(id);
@@ -168,7 +168,7 @@ public final class RecordedEvent {
         return new UUID(bytes.getLong(), bytes.getLong());
     }
 
-    /// {@return the stream}
+    /// {@return the name of the event's stream}
     public String stream() {
         return index().text(stream);
     }
@@ -188,8 +188,8 @@ public final class RecordedEvent {
         return index().sequence;
     }
 
-    /// {@return the place in the [cluster order][Read#ordered]} It is unique in the cluster, not
-    /// negative, and above the ordinals of the event's causes. Ordinals have gaps.
+    /// {@return the event's place in the [cluster order][Read#ordered]} It is unique in the
+    /// cluster, not negative, and above the ordinals of the event's causes. Ordinals have gaps.
     ///
     /// An event without a [#commitTime] has the ordinal `partition << 36 | sequence`, which is
     /// below those of all events with one.
@@ -209,7 +209,7 @@ public final class RecordedEvent {
         return index().history;
     }
 
-    /// {@return the type}
+    /// {@return the type of the event, such as `OrderPaid`}
     public String type() {
         return index().text(type);
     }
@@ -217,8 +217,8 @@ public final class RecordedEvent {
     /// {@return whether this is the placeholder of an event that an operator has hidden, because
     /// consumers could not process it, or of one that is [erased][#isErased]}
     ///
-    /// It has the id, stream, version, sequence and time of the hidden event. Its type is
-    /// `$skipped`, and it has none of the data, metadata or tags. A consumer that keeps count of
+    /// A placeholder has the id, stream, version, sequence and time of the hidden event. Its type
+    /// is `$skipped`, and it has none of the data, metadata or tags. A consumer that keeps count of
     /// versions must count it, and can otherwise ignore it.
     ///
     /// @see Operations#skip(RecordedEvent, String)
@@ -235,9 +235,9 @@ public final class RecordedEvent {
         return isSkipped() && metadata().hasRemaining();
     }
 
-    /// {@return whether this stands for a trimmed event} Only a [member][Group#reportTrimmed] or a
-    /// [subscription][SubscriptionBuilder#reportTrimmed] that asks for them gets such placeholders.
-    /// Rely only on their stream, key, version and ordinal.
+    /// {@return whether this is the placeholder of a trimmed event} Only a
+    /// [member][Group#reportTrimmed] or a [subscription][SubscriptionBuilder#reportTrimmed] that
+    /// asks for them gets such placeholders. Rely only on their stream, key, version and ordinal.
     public boolean isTrimmed() {
         return (int) index().type == ReservedNames.TRIMMED_TYPE.length()
                 && type().equals(ReservedNames.TRIMMED_TYPE);
@@ -318,7 +318,7 @@ public final class RecordedEvent {
 
     /// {@return the values of the tags with a key, sorted; none if it has no such tag}
     ///
-    /// @param key of the tags
+    /// @param key the key of the tags
     public List<String> tagValues(String key) {
         return tags().stream().filter(tag -> tag.key().equals(key)).map(Tag::value).toList();
     }
@@ -328,12 +328,13 @@ public final class RecordedEvent {
         return Micros.toInstant(index().createdMicros);
     }
 
-    /// {@return the schema of the data in a registry; 0 for none}
+    /// {@return the id of the data's schema in the registry; 0 for none}
     public int schemaId() {
         return index().schemaId;
     }
 
-    /// {@return the partition key, which is the stream unless the writer chose another one}
+    /// {@return the partition key, which is the name of the stream unless the writer chose another
+    /// one}
     public String partitionKey() {
         index();
         return text((int) partitionKey == 0 ? stream : partitionKey);

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 /// @param obstacles the reasons why others cannot, by their numbers
 /// @param token identifies the steps and the state of the logs; it changes when they do
 public record RecoveryPlan(List<Step> steps, SortedMap<Integer, String> obstacles, String token) {
-    /// Copies the collections.
+    /// Creates a plan with unmodifiable copies of the collections.
     public RecoveryPlan {
         steps = List.copyOf(steps);
         obstacles = Collections.unmodifiableSortedMap(new TreeMap<>(obstacles));
@@ -33,7 +33,7 @@ public record RecoveryPlan(List<Step> steps, SortedMap<Integer, String> obstacle
             long lastSafeSequence,
             long knownLostEvents,
             List<String> missingNodes) {
-        /// Copies the list.
+        /// Creates a step with an unmodifiable copy of the list.
         public Step {
             missingNodes = List.copyOf(missingNodes);
         }

@@ -4,10 +4,11 @@ package io.ridgeline.client;
 ///
 /// This type may grow in later releases, so a `switch` over it needs a `default` branch.
 public enum ReplicaAction {
-    /// The replica stops voting, coordinating and serving reads. It keeps its data.
+    /// Takes the replica out of service: it stops voting, coordinating and serving reads, but keeps
+    /// its data.
     DRAIN,
-    /// A drained replica counts again once it has caught up.
+    /// Returns a drained replica to service. It counts towards quorums again once it has caught up.
     RETURN,
-    /// The replica deletes its data, and copies the log anew at a limited rate.
+    /// Rebuilds the replica: it deletes its data, and copies the log anew at a limited rate.
     REBUILD
 }

@@ -20,7 +20,8 @@ import io.ridgeline.client.internal.Utf8;
 import java.util.List;
 import java.util.UUID;
 
-/// The rules by which the cluster [trims][Trim] old events in the background. Thread-safe.
+/// Manages the retention rules, by which the cluster [trims][Trim] old events in the background.
+/// Thread-safe.
 ///
 /// All methods block, are safe to repeat, and throw [RidgelineException]. Changes and their dry
 /// runs need the role `trimmer`.
@@ -38,8 +39,8 @@ public final class Retention {
         return list("");
     }
 
-    /// {@return the rules that cover a stream, sorted by prefix} They include those that are wider
-    /// than the user's own streams. The stream follows the last one that is not [from
+    /// {@return the rules that cover a stream, sorted by prefix} They include rules that also cover
+    /// streams to which the user has no access. The stream follows the last rule that is not [from
     /// metadata][RetentionRule#isFromMetadata].
     ///
     /// @param stream a name to which the user has access; empty for the result of [#list()]
@@ -58,16 +59,17 @@ public final class Retention {
                                 .build()));
     }
 
-    /// {@return the reasons, for people, why retention is paused or distrusts the clock; empty if
-    /// it runs} They last until [#resume].
+    /// {@return human-readable reasons why retention is paused or distrusts the clock; empty if it
+    /// runs} They remain until [#resume] is called.
     public List<String> doubts() {
         return List.copyOf(state("").getDoubtsList());
     }
 
-    /// Confirms the rules, the metadata, the groups and the time as they are, after a restore, a
-    /// last-resort recovery, damage or a jump of the clock. Needs access to all streams.
+    /// Resumes retention after a restore, a last-resort recovery, damage or a jump of the clock.
+    /// This confirms that the rules, the stream metadata, the consumer groups and the time are
+    /// correct as they are. Needs access to all streams.
     ///
-    /// @return the [#doubts] that this has ended
+    /// @return the [reasons for the pause][#doubts] that this call has cleared
     public List<String> resume() {
         return List.copyOf(
                 command(
@@ -77,12 +79,12 @@ public final class Retention {
     }
 
     /// Replaces the metadata of a stream, and puts its `$maxAge` in seconds, `$maxCount` and `$tb`
-    /// into force. A plain append to `$$NAME` can only loosen these. The role `writer` suffices
-    /// unless it can delete more than before.
+    /// into force. A plain append to `$$NAME` can only loosen these limits. The role `writer`
+    /// suffices, unless the new limits can delete more than the old ones.
     ///
     /// @param stream the name of the stream, without `$$`
-    /// @param partitionKey empty if it is the name
-    /// @param json an object
+    /// @param partitionKey the partition key of the stream; empty if it is the stream's name
+    /// @param json the metadata, as a JSON object
     /// @param expect the condition on the version of the metadata
     /// @return the new version of the metadata
     /// @throws VersionConflictException if the condition does not hold
@@ -105,13 +107,13 @@ public final class Retention {
                 .getLastVersion();
     }
 
-    /// Adds a rule, or replaces the one for the same streams. The events that it deletes cannot be
-    /// brought back.
+    /// Adds a retention rule, or replaces the one for the same streams. The events that it deletes
+    /// cannot be brought back.
     public RetentionChange set(RetentionRule rule) {
         return set(rule, false);
     }
 
-    /// {@return the events that [#set] would have deleted now} Changes nothing.
+    /// {@return the number of events that a rule would delete at present, without setting it}
     public RetentionChange previewSet(RetentionRule rule) {
         return set(rule, true);
     }
@@ -126,14 +128,14 @@ public final class Retention {
                 dryRun);
     }
 
-    /// Removes the rule for the same streams as this one. They then follow a rule with a shorter
-    /// prefix, if there is one.
+    /// Removes the retention rule that has the same prefix or stream name as the given rule,
+    /// whatever its limits. Its streams then follow a rule with a shorter prefix, if there is one.
     public RetentionChange remove(RetentionRule like) {
         return remove(like, false);
     }
 
-    /// {@return the events that a rule with a shorter prefix would delete after [#remove]} Changes
-    /// nothing.
+    /// {@return the number of events that a rule with a shorter prefix would delete if the given
+    /// rule were [removed][#remove]} Changes nothing.
     public RetentionChange previewRemove(RetentionRule like) {
         return remove(like, true);
     }

@@ -11,12 +11,13 @@ public final class RetentionChange {
         this.message = message;
     }
 
-    /// {@return false if the rules were in the wanted state already}
+    /// {@return whether the command changes the rules; false if they were already in the requested
+    /// state}
     public boolean isChanged() {
         return message.getChanged();
     }
 
-    /// {@return the rule for the same streams before the command}
+    /// {@return the rule that the same streams had before the command; empty if there was none}
     public Optional<RetentionRule> previous() {
         return message.hasPrevious()
                 ? Optional.of(new RetentionRule(message.getPrevious()))
@@ -28,12 +29,12 @@ public final class RetentionChange {
         return message.getPreview().getEvents();
     }
 
-    /// {@return the size of the data and metadata of those [#events]}
+    /// {@return for a dry run, the size in bytes of the data and metadata that would be deleted}
     public long bytes() {
         return message.getPreview().getBytes();
     }
 
-    /// {@return up to ten streams of those [#events]}
+    /// {@return for a dry run, the names of up to ten streams in which events would be deleted}
     public List<String> streams() {
         return message.getPreview().getStreamsList();
     }
@@ -44,8 +45,8 @@ public final class RetentionChange {
         return message.getPreview().getWaitingEvents();
     }
 
-    /// {@return up to ten groups of those [#waitingEvents]; none for a user who is limited to some
-    /// streams}
+    /// {@return for a dry run, up to ten consumer groups that hold back the [#waitingEvents]; none
+    /// for a user who is limited to some streams}
     public List<String> groups() {
         return message.getPreview().getGroupsList();
     }

@@ -6,14 +6,15 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/// The events that some streams keep. Immutable.
+/// A rule that limits the age or the number of the events that some streams keep. Immutable.
 ///
 /// ```java
 /// client.retention().set(RetentionRule.ofPrefix("sensor-").withMaxAge(Duration.ofDays(90)));
 /// ```
 ///
-/// Each stream follows one rule: that with its whole name, or else with the longest prefix. A rule
-/// without limits keeps everything, and so exempts its streams from shorter prefixes.
+/// Each stream follows one rule: the rule for its whole name, or else the rule with the longest
+/// prefix. A rule without limits keeps everything, and so exempts its streams from shorter
+/// prefixes.
 public final class RetentionRule {
     private final io.ridgeline.api.v1.RetentionRule message;
 
@@ -37,7 +38,8 @@ public final class RetentionRule {
         return new RetentionRule(ofPrefix(name).message.toBuilder().setWholeName(true).build());
     }
 
-    /// {@return this rule with a limit on the age of events, which counts from their commit time}
+    /// {@return a copy that deletes events once they reach an age, which counts from their commit
+    /// time} By default, the age is not limited.
     ///
     /// @param age from a second to 100 years; rounded up to whole seconds
     /// @throws IllegalArgumentException if it is not positive
@@ -51,9 +53,10 @@ public final class RetentionRule {
                         .build());
     }
 
-    /// {@return this rule with a limit on the number of events in each stream}
+    /// {@return a copy that keeps only the given number of the newest events in each stream} By
+    /// default, the number is not limited.
     ///
-    /// @throws IllegalArgumentException if it is below 1
+    /// @throws IllegalArgumentException if the count is below 1
     public RetentionRule withMaxCount(long count) {
         if (count < 1) {
             throw new IllegalArgumentException("the count " + count + " is below 1");
@@ -61,42 +64,44 @@ public final class RetentionRule {
         return new RetentionRule(message.toBuilder().setMaxCount(count).build());
     }
 
-    /// {@return this rule, but also deleting the events that consumer groups have not handled yet}
+    /// {@return a copy that also deletes events that consumer groups have not handled yet} By
+    /// default, a rule waits for the groups.
     public RetentionRule ignoringGroups() {
         return new RetentionRule(message.toBuilder().setIgnoreGroups(true).build());
     }
 
-    /// {@return the beginning of the names, or the whole name}
+    /// {@return the prefix of the stream names that the rule covers, or the whole name of its
+    /// stream}
     public String prefix() {
         return message.getPrefix();
     }
 
-    /// {@return whether the [#prefix] is the whole name}
+    /// {@return whether the rule covers only streams whose whole name is the [#prefix]}
     public boolean isWholeName() {
         return message.getWholeName();
     }
 
-    /// {@return the age at which events are deleted}
+    /// {@return the age at which events are deleted; empty for no limit}
     public Optional<Duration> maxAge() {
         return Optional.of(Duration.ofSeconds(message.getMaxAgeSeconds()))
                 .filter(age -> !age.isZero());
     }
 
-    /// {@return the number of the newest events that each stream keeps}
+    /// {@return the number of the newest events that each stream keeps; empty for no limit}
     public OptionalLong maxCount() {
         return message.getMaxCount() == 0
                 ? OptionalLong.empty()
                 : OptionalLong.of(message.getMaxCount());
     }
 
-    /// {@return whether it deletes events that consumer groups have not handled yet}
+    /// {@return whether the rule deletes events that consumer groups have not handled yet}
     public boolean ignoresGroups() {
         return message.getIgnoreGroups();
     }
 
-    /// {@return whether it stands for the limits in a stream's metadata from before log version 7}
-    /// It then applies only to the stream whose partition key is its name, and later metadata can
-    /// loosen it.
+    /// {@return whether the rule represents limits that were set in a stream's metadata before log
+    /// version 7} Such a rule applies only to the stream whose partition key is its name, and later
+    /// metadata can loosen it.
     public boolean isFromMetadata() {
         return message.getFromMetadata();
     }

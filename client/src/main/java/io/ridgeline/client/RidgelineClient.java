@@ -219,7 +219,7 @@ public final class RidgelineClient implements AutoCloseable {
         return builder().servers(servers).build();
     }
 
-    /// {@return a builder for a client with other settings}
+    /// {@return a builder for a client with custom settings, such as timeouts, TLS or a token}
     public static Builder builder() {
         return new Builder();
     }
@@ -234,7 +234,8 @@ public final class RidgelineClient implements AutoCloseable {
 
     /// Combines appends to different partition keys into one transaction.
     ///
-    /// @param parts 1 to 16, complete but not sent; all but one may have only conditions
+    /// @param parts 1 to 16 appends that are built but not sent. At least one must have events, and
+    ///   the others may have only conditions
     public AppendAcross appendAcross(Append... parts) {
         return new AppendAcross(feeds, List.of(parts));
     }
@@ -242,29 +243,32 @@ public final class RidgelineClient implements AutoCloseable {
     /// Appends separate transactions that follow each other in the cluster order, with one disk
     /// sync for all, and waits for that. It is meant for copying events from another store.
     ///
-    /// Like a short write, it may take only the first ones: it stops at one that fails, has to
-    /// wait, or has another coordinator or bucket. Pass the rest to the next call.
+    /// The call may append only the first transactions of the list: it stops at one that fails, has
+    /// to wait, or has another coordinator or bucket. Pass the rest to the next call.
     ///
     /// If a coordinator changes during the call, a transaction may be lost although later ones of
     /// other partitions have taken effect. Its repeat then gets a higher
     /// [ordinal][AppendResult#lastOrdinal] than those. Transactions of one key keep their order.
     ///
-    /// @param appends 1 to 4,096, complete but not sent, and together as large as one transaction
-    ///   at most
-    /// @return the results of the first ones, at least one; the outcome of the others is unknown
-    /// @throws RidgelineException if the first one fails, like [Append#send]; if the list is too
-    ///   large; or if the time is up
+    /// @param appends 1 to 4,096 appends that are built but not sent. Together, they must fit the
+    ///   size limit of one transaction
+    /// @return the results of the first transactions, at least one; the outcome of the others is
+    ///   unknown
+    /// @throws RidgelineException if the first transaction fails, with the exceptions of
+    ///   [Append#send]; if the list is too large; or after the timeout
     /// @throws IllegalArgumentException if the list is empty
     public List<AppendResult> appendInOrder(List<Append> appends) {
         return AppendInOrder.send(feeds, List.copyOf(appends));
     }
 
-    /// {@return an appender for many transactions, with up to 1,024 in flight}
+    /// {@return an appender that sends many transactions concurrently, with up to 1,024 in flight}
+    /// It stops at the first failure.
     public Appender appender() {
         return appender(1_024, Appender.Recovery.NONE);
     }
 
-    /// {@return an appender for many transactions}
+    /// {@return an appender that sends many transactions concurrently, with the given limit and
+    /// handling of failures}
     ///
     /// @param inFlightMax the maximum number of transactions in flight
     /// @param recovery decides how to continue after a failure
@@ -286,7 +290,8 @@ public final class RidgelineClient implements AutoCloseable {
         return new SubscriptionBuilder(feeds, source);
     }
 
-    /// Starts to build the loop that loads an aggregate, decides, and appends.
+    /// Starts to build an [Aggregates], which runs commands on one kind of aggregate: it loads the
+    /// state of a stream, decides, and appends.
     ///
     /// @param <S> the type of the state, which must be immutable
     /// @param initial the state of a stream without events
@@ -297,7 +302,8 @@ public final class RidgelineClient implements AutoCloseable {
         return new Aggregates.Builder<>(this, initial, evolve);
     }
 
-    /// {@return the queries on the events of a partition key}
+    /// {@return an object that queries the events of a partition key, and runs decisions on them}
+    /// Does not block.
     public PartitionKey key(String partitionKey) {
         return new PartitionKey(this, feeds, partitionKey);
     }
@@ -307,17 +313,17 @@ public final class RidgelineClient implements AutoCloseable {
         return new Trim(this, stream);
     }
 
-    /// {@return the versions of a stream, after all appends and trims that were acknowledged
-    /// before}
+    /// {@return the range of versions that can be read in a stream} Blocks, and reflects all
+    /// appends and trims that were acknowledged before the call.
     ///
-    /// @param partitionKey the key that it was written with; empty for the stream
+    /// @param partitionKey the partition key of the stream; empty if it is the stream's name
     public StreamRange range(String stream, String partitionKey) {
         return new Bounds(this, feeds).range(Source.stream(stream, partitionKey));
     }
 
-    /// {@return a read of all events of a stream, which fails if some are missing}
+    /// {@return an iterator over all events of a stream, which fails if some are missing}
     ///
-    /// @param partitionKey the key that it was written with; empty for the stream
+    /// @param partitionKey the partition key of the stream; empty if it is the stream's name
     public StreamHistory history(String stream, String partitionKey) {
         return new StreamHistory(this, (Source.OneStream) Source.stream(stream, partitionKey));
     }
@@ -326,21 +332,22 @@ public final class RidgelineClient implements AutoCloseable {
         return new Bounds(this, feeds).ask(source);
     }
 
-    /// {@return whether a stream has a [tombstone][Trim#tombstone] that was acknowledged before}
+    /// {@return whether a stream is deleted by a [tombstone][Trim#tombstone]} Blocks, and sees
+    /// every tombstone that was acknowledged before the call.
     ///
-    /// @param partitionKey the key that it was written with; empty for the stream
+    /// @param partitionKey the partition key of the stream; empty if it is the stream's name
     public boolean isDeleted(String stream, String partitionKey) {
         return new Bounds(this, feeds).of(Source.stream(stream, partitionKey)).getDeleted();
     }
 
-    /// {@return the end of each partition of a source, after all appends that were acknowledged
-    /// before}
+    /// {@return the position at the end of each partition of a source} Blocks, and reflects all
+    /// appends that were acknowledged before the call.
     public Position end(Source source) {
         return new Bounds(this, feeds).end(source);
     }
 
-    /// Finds the position from which to replay the events since a time. See [Read#since] for its
-    /// cost.
+    /// Finds the position from which to replay the events since a time. The server scans the source
+    /// to find it; see [Read#since].
     ///
     /// @return in each partition of the source, the position just before its first event at or
     ///   after the time, or else its end. The descendants of a partition with such an event are
@@ -352,23 +359,24 @@ public final class RidgelineClient implements AutoCloseable {
     /// Finds an event by its id in all partitions. Fails with [ErrorCode#INVALID_REQUEST] if it
     /// finds the id under several partition keys.
     ///
-    /// @param id its id
+    /// @param id the id of the event
     public Optional<RecordedEvent> get(UUID id) {
         return await(getAsync(id, ""));
     }
 
     /// Finds an event by its id and partition key, which is cheaper than searching all partitions.
     ///
-    /// @param id its id
-    /// @param partitionKey the key that it was written with, which is the stream by default
+    /// @param id the id of the event
+    /// @param partitionKey the partition key of the event, which is the name of its stream by
+    ///   default
     public Optional<RecordedEvent> get(UUID id, String partitionKey) {
         return await(getAsync(id, partitionKey));
     }
 
     /// Finds an event by its id without blocking.
     ///
-    /// @param id its id
-    /// @param partitionKey the key that it was written with; empty to search all partitions
+    /// @param id the id of the event
+    /// @param partitionKey the partition key of the event; empty to search all partitions
     /// @return completes on the client's own thread, so dependent actions must not block; fails
     ///   with a [RidgelineException]
     public CompletableFuture<Optional<RecordedEvent>> getAsync(UUID id, String partitionKey) {
@@ -402,8 +410,8 @@ public final class RidgelineClient implements AutoCloseable {
         return new StreamLister(this::listStreams, request).page(pageToken);
     }
 
-    /// {@return the streams that have a tombstone and never had an event, which [#streams] lacks}
-    /// The nodes read all their logs for this. Needs the role `operator` or `admin`.
+    /// {@return the streams that have a tombstone and never had an event, which [#streams] does not
+    /// list} The nodes read all their logs for this. Needs the role `operator` or `admin`.
     ///
     /// @throws RidgelineException with [ErrorCode#UPGRADE_REQUIRED] if an older node answers
     public List<Source.OneStream> unwrittenTombstones() {
@@ -419,8 +427,9 @@ public final class RidgelineClient implements AutoCloseable {
     /// Looks up a stream whose partition key is its name, without a search. Needs the role
     /// `operator` or `admin`.
     ///
-    /// @param name its whole name
-    /// @return empty if there is none. Nodes of release 0.2 search instead, and may not find it
+    /// @param name the whole name of the stream
+    /// @return the summary of the stream; empty if there is none. Nodes of release 0.2 search
+    ///   instead, and may not find it
     public Optional<StreamPage.Summary> stream(String name) {
         ListStreamsRequest request =
                 ListStreamsRequest.newBuilder()
@@ -462,22 +471,22 @@ public final class RidgelineClient implements AutoCloseable {
         return NodeStatus.of(status);
     }
 
-    /// {@return the state of the cluster, for operators}
+    /// {@return the calls that report the state of the cluster to operators}
     public Monitoring monitoring() {
         return new Monitoring(unaryCalls);
     }
 
-    /// {@return the rules by which old events are deleted}
+    /// {@return the commands for the retention rules, by which the cluster deletes old events}
     public Retention retention() {
         return new Retention(unaryCalls, nodes);
     }
 
-    /// {@return the pending timers, and the commands of operators for them}
+    /// {@return the commands that list, cancel, fire and resume pending timers}
     public Timers timers() {
         return new Timers(unaryCalls);
     }
 
-    /// {@return the means to destroy the content of events}
+    /// {@return the commands that erase the content of events for good}
     public Erasures erasures() {
         return new Erasures(unaryCalls);
     }
@@ -487,7 +496,8 @@ public final class RidgelineClient implements AutoCloseable {
         return new Schemas(unaryCalls, nodes);
     }
 
-    /// {@return a consumer group, to join it or to wait for it}
+    /// {@return a builder that configures, creates or joins a consumer group, or waits for it} Does
+    /// not block.
     ///
     /// @param name 1 to 100 characters a-z, A-Z, 0-9, `.`, `_` and `-`, beginning with a letter or
     ///   a digit
@@ -495,19 +505,19 @@ public final class RidgelineClient implements AutoCloseable {
         return new Group(feeds, members, name);
     }
 
-    /// {@return the members of groups that this client has started, and that are not closed} One
-    /// that has [ended by itself][GroupMember#done] stays until it is closed, or until another
-    /// member of its group starts. Of those, about the last 100 are kept. Does not block.
+    /// {@return the members of groups that this client has started, and that are not closed} A
+    /// member that has [ended by itself][GroupMember#done] stays until it is closed, or until
+    /// another member of its group starts. Of those, about the last 100 are kept. Does not block.
     public List<GroupMember> groupMembers() {
         return members.all();
     }
 
-    /// {@return the commands for consumer groups}
+    /// {@return the commands that list and manage consumer groups}
     public Groups groups() {
         return new Groups(unaryCalls, nodes);
     }
 
-    /// {@return the users of the cluster}
+    /// {@return the commands that manage the users of the cluster}
     public Users users() {
         return new Users(unaryCalls, nodes);
     }
@@ -517,7 +527,7 @@ public final class RidgelineClient implements AutoCloseable {
         return new Backups(unaryCalls, nodes);
     }
 
-    /// {@return the commands for operators}
+    /// {@return the commands that change, upgrade and repair the cluster}
     public Operations operations() {
         return operations;
     }
@@ -528,8 +538,8 @@ public final class RidgelineClient implements AutoCloseable {
         options.observers().add(observer);
     }
 
-    /// Sets the clock by which aggregates and decisions date events that have no time. By default,
-    /// it is that of the system. Timeouts do not depend on it.
+    /// Sets the clock from which aggregates and decisions take the creation time of events that
+    /// have none. The default is the system clock. Timeouts do not depend on it.
     public void useClock(InstantSource source) {
         clock = Objects.requireNonNull(source, "source");
     }
@@ -537,8 +547,8 @@ public final class RidgelineClient implements AutoCloseable {
     /// Moves this client to a new cluster at the same addresses, such as the empty store of the
     /// next test. Without it, a client refuses every cluster but its first one.
     ///
-    /// It stops all handlers, waits for the running ones, and runs the action. Then it fails the
-    /// appends in flight, and forgets the events that it has seen and the states that its
+    /// It stops all handlers, waits for the running ones, and runs `replaceCluster`. Then it fails
+    /// the appends in flight, and forgets the events that it has seen and the states that its
     /// [Aggregates] have cached. Subscriptions begin again at the first event. Members of groups
     /// join again, and create their groups as they did at first. Projections empty their tables.
     /// Blocks until then. Do not call it from a handler, or from two threads at once.
@@ -576,9 +586,9 @@ public final class RidgelineClient implements AutoCloseable {
         }
     }
 
-    /// Tells a listener of each [#startAfresh].
+    /// Adds a listener that is called before and after each [#startAfresh].
     ///
-    /// @return an action that removes it
+    /// @return an action that removes the listener
     public Runnable onFreshStart(FreshStartListener listener) {
         freshStartListeners.add(listener);
         return () -> freshStartListeners.remove(listener);
@@ -592,7 +602,7 @@ public final class RidgelineClient implements AutoCloseable {
         restarts.incrementAndGet();
     }
 
-    /// {@return whether it was closed}
+    /// {@return whether this client is closed}
     public boolean isClosed() {
         return nodes.isClosed();
     }
@@ -689,7 +699,8 @@ public final class RidgelineClient implements AutoCloseable {
 
         private Builder() {}
 
-        /// Adds servers.
+        /// Adds the addresses of servers to connect to. At least one is required; the client learns
+        /// the other nodes from the first one that answers.
         ///
         /// @param list `HOST:PORT`, several separated by commas
         public Builder servers(String list) {
@@ -730,8 +741,9 @@ public final class RidgelineClient implements AutoCloseable {
             return this;
         }
 
-        /// Limits the total size of appends in flight. The default is 64 MiB. Beyond it,
-        /// [Append#send] and [Appender#add] wait, and [Append#sendAsync] fails.
+        /// Limits the total size in bytes of the appends that are queued or unanswered. The default
+        /// is 64 MiB. Beyond it, [Append#send] and [Appender#add] wait, and [Append#sendAsync]
+        /// fails.
         ///
         /// @param bytes above zero
         public Builder inFlightBytesMax(long bytes) {
@@ -739,7 +751,8 @@ public final class RidgelineClient implements AutoCloseable {
             return this;
         }
 
-        /// Limits the number of appends in flight. The default is 65,536.
+        /// Limits the number of appends that are queued or unanswered. The default is 65,536.
+        /// Beyond it, [Append#send] and [Appender#add] wait, and [Append#sendAsync] fails.
         ///
         /// @param count above zero
         public Builder inFlightCountMax(int count) {
@@ -754,14 +767,15 @@ public final class RidgelineClient implements AutoCloseable {
             return this;
         }
 
-        /// Encrypts connections. Servers need a certificate for the name or address that they are
-        /// reached at, and that the JVM trusts.
+        /// Encrypts connections with TLS, which is off by default. Each server needs a certificate
+        /// that the JVM trusts, for the name or address at which the client reaches it.
         public Builder tls() {
             tls = true;
             return this;
         }
 
-        /// Encrypts connections to servers with certificates of a private authority.
+        /// Encrypts connections with TLS, and verifies servers against a private certificate
+        /// authority.
         ///
         /// @param file the certificate of the authority, in PEM
         public Builder tls(Path file) {
@@ -769,10 +783,11 @@ public final class RidgelineClient implements AutoCloseable {
             return tls();
         }
 
-        /// Encrypts connections to servers with certificates of some authorities. A file of
-        /// [#tls(Path)] has priority.
+        /// Encrypts connections with TLS, and verifies servers against the given certificate
+        /// authorities. A file that is set with [#tls(Path)] takes precedence.
         ///
-        /// @param authorities their certificates; none for those that the JVM trusts
+        /// @param authorities the certificates of the authorities; empty for those that the JVM
+        ///   trusts
         public Builder tls(List<X509Certificate> authorities) {
             trusted = List.copyOf(authorities);
             return tls();
@@ -788,7 +803,7 @@ public final class RidgelineClient implements AutoCloseable {
             return tls();
         }
 
-        /// Logs in with a token. Without [#tls], it can be read on the network.
+        /// Logs in with a token. Without [#tls], the token can be read on the network.
         ///
         /// @param value the token that `ridgeline user add` has printed, or a JSON Web Token that
         ///   remains valid as long as the client is used
@@ -813,7 +828,7 @@ public final class RidgelineClient implements AutoCloseable {
             return this;
         }
 
-        /// Sets the name of the program in the server's logs.
+        /// Sets the name of the program in the server's logs. The default is `ridgeline-java`.
         ///
         /// @param name the name
         public Builder userAgent(String name) {

@@ -6,7 +6,8 @@ import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// The source of a schema, of at most 256 KiB. Immutable.
+/// The definition of an event type's schema: its format, and a source of at most 256 KiB.
+/// Immutable.
 public final class SchemaDefinition {
     private final String format;
     private final byte[] bytes;
@@ -18,7 +19,8 @@ public final class SchemaDefinition {
         this.messageName = Utf8.checked(messageName);
     }
 
-    /// {@return a JSON Schema of draft 7, 2019-09 or 2020-12, which refers to no other document}
+    /// {@return a definition in JSON Schema} It must use draft 7, 2019-09 or 2020-12, and refer to
+    /// no other document.
     public static SchemaDefinition jsonSchema(String text) {
         return of("json-schema", Utf8.encode(text), "");
     }
@@ -28,7 +30,7 @@ public final class SchemaDefinition {
         return of("avro", Utf8.encode(text), "");
     }
 
-    /// {@return a Protobuf message, for data in the binary encoding}
+    /// {@return a schema that is a Protobuf message type, for data in the binary encoding}
     ///
     /// @param descriptorSet the output of `protoc --include_imports --descriptor_set_out=FILE`
     /// @param messageName the full name of the message; may be empty if the last file has only one
@@ -48,17 +50,18 @@ public final class SchemaDefinition {
         return format;
     }
 
-    /// {@return a copy of the source}
+    /// {@return a copy of the schema's source}
     public byte[] bytes() {
         return bytes.clone();
     }
 
-    /// {@return the source as UTF-8 text}
+    /// {@return the schema's source as UTF-8 text}
     public String text() {
         return new String(bytes, StandardCharsets.UTF_8);
     }
 
-    /// {@return the name of the event's message; empty if none was given}
+    /// {@return the name of the message type that events have, such as a Protobuf message; empty if
+    /// none was given}
     public String messageName() {
         return messageName;
     }

@@ -33,7 +33,7 @@ public final class Schemas {
     private final UnaryCalls calls;
     private final Nodes nodes;
 
-    /// The result of a registration or a check.
+    /// The result of registering or checking a schema.
     ///
     /// @param schemaId the id that the schema has, or would get
     /// @param isDuplicate whether it was registered before
@@ -43,8 +43,8 @@ public final class Schemas {
     ///
     /// @param type the event type
     /// @param schemaId its id among those of the type
-    /// @param format as in [SchemaDefinition#format]
-    /// @param messageName as in [SchemaDefinition#messageName]
+    /// @param format the id of the format's plugin, such as `avro`
+    /// @param messageName the name of the message type that events have; empty if none was given
     /// @param registered the time of its registration
     public record Summary(
             String type, int schemaId, String format, String messageName, Instant registered) {}
@@ -54,20 +54,23 @@ public final class Schemas {
         this.nodes = nodes;
     }
 
-    /// Registers a schema under the next id, unless the type has one that differs at most in its
-    /// layout.
+    /// Registers a schema under the next id of its event type. If the type already has a schema
+    /// that differs at most in its formatting, that schema's id is returned instead.
     ///
-    /// @throws InvalidRequestException if it is not valid, or with [ErrorCode#SCHEMA_INCOMPATIBLE]
+    /// @throws InvalidRequestException if the schema is not valid, or with
+    ///   [ErrorCode#SCHEMA_INCOMPATIBLE]
     /// @throws VersionConflictException if another schema of the type was registered at the same
     ///   time
     public Registration register(String type, SchemaDefinition definition) {
         return register(type, 0, definition);
     }
 
-    /// Registers a schema under the id that the code of producers and upcasters names.
+    /// Registers a schema under a given id, such as the one that producers and upcasters have in
+    /// their code.
     ///
     /// @param schemaId the next id of the type, or the id that this schema has; 0 for any
-    /// @throws InvalidRequestException if it is not valid, or with [ErrorCode#SCHEMA_INCOMPATIBLE]
+    /// @throws InvalidRequestException if the schema is not valid, or with
+    ///   [ErrorCode#SCHEMA_INCOMPATIBLE]
     /// @throws VersionConflictException if another schema has the id, or the previous id is free
     public Registration register(String type, int schemaId, SchemaDefinition definition) {
         return registration(
@@ -76,8 +79,8 @@ public final class Schemas {
                         request(type, schemaId, definition).build()));
     }
 
-    /// Has the same result and errors as [#register(String, int, SchemaDefinition)], but registers
-    /// nothing.
+    /// Checks whether a schema could be registered, without registering it. It returns the result,
+    /// or throws the exception, that [#register(String, int, SchemaDefinition)] would.
     public Registration check(String type, int schemaId, SchemaDefinition definition) {
         return registration(
                 RidgelineClient.await(
@@ -100,7 +103,7 @@ public final class Schemas {
         return new Registration(response.getSchemaId(), response.getDuplicate());
     }
 
-    /// {@return the schemas, sorted by type and id}
+    /// {@return the registered schemas, sorted by type and id}
     ///
     /// @param type the event type; empty for all
     public List<Summary> list(String type) {
@@ -117,7 +120,8 @@ public final class Schemas {
 
     /// {@return the source of a schema} Each call asks a node, so keep the result.
     ///
-    /// @param schemaId as in [RecordedEvent#schemaId]; 0 stands for 1
+    /// @param schemaId the id of the schema, such as an event's [RecordedEvent#schemaId]; 0 stands
+    ///   for 1
     /// @throws NotFoundException if there is no such schema
     public SchemaDefinition get(String type, int schemaId) {
         Schema schema = ask(type, schemaId == 0 ? 1 : schemaId).getSchemas(0);
@@ -125,8 +129,8 @@ public final class Schemas {
                 schema.getFormat(), schema.getDefinition().toByteArray(), schema.getMessageName());
     }
 
-    /// {@return the rules by their types, as in [#setCompatibility]} There is always one for `*`,
-    /// unless its compatibility is newer than this client.
+    /// {@return the compatibility rules, keyed by an event type or by a prefix followed by `*`}
+    /// There is always one for `*`, unless its compatibility is newer than this client.
     public SortedMap<String, Compatibility> rules() {
         SortedMap<String, Compatibility> rules = new TreeMap<>();
         // No type has this name, so no schemas are sent.
@@ -140,24 +144,25 @@ public final class Schemas {
         return rules;
     }
 
-    /// Sets the compatibility that later registrations must have. The rule for a type comes first,
-    /// then that with the longest prefix.
+    /// Sets the compatibility that schemas of some event types must have when they are registered.
+    /// The rule for the exact type takes precedence, then the rule with the longest prefix.
     ///
     /// @param types an event type, or a prefix followed by `*`
     public void setCompatibility(String types, Compatibility compatibility) {
         setRule(types, io.ridgeline.api.v1.Compatibility.valueOf(WIRE_PREFIX + compatibility));
     }
 
-    /// Removes the rule for exactly these types, if there is one.
+    /// Removes the compatibility rule for exactly the given type or prefix, if there is one.
     ///
-    /// @param types as in [#setCompatibility]
+    /// @param types an event type, or a prefix followed by `*`
     public void removeCompatibility(String types) {
         setRule(types, io.ridgeline.api.v1.Compatibility.COMPATIBILITY_UNSPECIFIED);
     }
 
-    /// Accepts the registry as it is after damage. Until then, registrations must name their id.
+    /// Accepts a damaged schema registry as it is. Until this is called, registrations must name
+    /// their schema id.
     ///
-    /// @return false if it was not damaged
+    /// @return false if the registry was not damaged
     public boolean resume() {
         return change(
                         SchemaRegistryGrpc.getResumeSchemasMethod(),

@@ -8,6 +8,7 @@ public interface SnapshotCodec<S> {
     /// {@return the state as bytes} They must fit into an event.
     byte[] encode(S state);
 
-    /// {@return a state that equals the encoded one}
+    /// {@return the state decoded from the bytes of a snapshot} It must equal the state that was
+    /// passed to [#encode].
     S decode(byte[] bytes);
 }

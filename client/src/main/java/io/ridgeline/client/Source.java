@@ -8,17 +8,19 @@ import java.util.Objects;
 ///
 /// This type may grow in later releases, so a `switch` over it needs a `default` branch.
 public sealed interface Source {
-    /// {@return the events of a stream, in the order of their versions}
+    /// {@return a source with the events of a stream, in the order of their versions}
     ///
-    /// @param stream the stream; its partition key is the stream itself
+    /// @param stream the name of the stream, which is also its partition key
     static Source stream(String stream) {
         return new OneStream(stream, "");
     }
 
-    /// {@return the events of a stream, in the order of their versions}
+    /// {@return a source with the events of a stream under a partition key, in the order of their
+    /// versions}
     ///
     /// @param stream the stream
-    /// @param partitionKey what it was written with
+    /// @param partitionKey the partition key that the stream is written with; empty if it is the
+    ///   stream's name
     static Source stream(String stream, String partitionKey) {
         String key = partitionKey.equals(stream) ? "" : partitionKey;
         return new OneStream(
@@ -26,59 +28,63 @@ public sealed interface Source {
                 key.isEmpty() ? Objects.requireNonNullElse(Slots.keyOfSubject(stream), "") : key);
     }
 
-    /// {@return the events of all streams of a partition key, in the order of their offsets} A
-    /// [Query] on them is looked up in an index.
+    /// {@return a source with the events of all streams of a partition key, in the order of their
+    /// offsets} A [Query] on them is looked up in an index.
     static Source key(String partitionKey) {
         return new OneKey(partitionKey);
     }
 
-    /// {@return the events of a partition, in the order of their sequences} It ends when it is
-    /// split or merged.
+    /// {@return a source with the events of a partition, in the order of their sequences} The
+    /// source ends when the partition is split or merged.
     ///
-    /// @param partition its number
+    /// @param partition the number of the partition
     static Source partition(int partition) {
         return new OnePartition(partition);
     }
 
-    /// {@return all events, merged by commit time} Each key keeps its order, also through splits
-    /// and merges. The newest events of different partitions can be out of order, unless the reader
-    /// asks for [the cluster order][Read#ordered].
+    /// {@return a source with all events, merged by commit time} Each key keeps its order, also
+    /// through splits and merges. The newest events of different partitions can be out of order,
+    /// unless the reader asks for [the cluster order][Read#ordered].
     static Source all() {
         return Everything.INSTANCE;
     }
 
-    /// A stream.
+    /// A source with the events of one stream.
     ///
     /// @param stream the stream
-    /// @param partitionKey empty if it is the stream itself
+    /// @param partitionKey the partition key of the stream; empty if it is the stream's name
     record OneStream(String stream, String partitionKey) implements Source {
-        /// @throws IllegalArgumentException if a name is not Unicode
+        /// Creates a source for one stream.
+        ///
+        /// @throws IllegalArgumentException if a name is not valid Unicode
         public OneStream {
             Utf8.checked(stream);
             Utf8.checked(partitionKey);
         }
     }
 
-    /// A partition key.
+    /// A source with the events of all streams of one partition key.
     ///
     /// @param partitionKey the key
     record OneKey(String partitionKey) implements Source {
-        /// @throws IllegalArgumentException if the key is not Unicode
+        /// Creates a source for one partition key.
+        ///
+        /// @throws IllegalArgumentException if the key is not valid Unicode
         public OneKey {
             Utf8.checked(partitionKey);
         }
     }
 
-    /// A partition.
+    /// A source with the events of one partition.
     ///
-    /// @param partition its number
+    /// @param partition the number of the partition
     record OnePartition(int partition) implements Source {}
 
-    /// All partitions.
+    /// A source with the events of all partitions.
     ///
     /// This type will not grow.
     enum Everything implements Source {
-        /// The one value.
+        /// The source that [Source#all] returns.
         INSTANCE
     }
 }

@@ -10,8 +10,8 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
-/// The whole history of a stream from a version on, or an error. Use it to build a state: unlike a
-/// [Read], it does not pass over trimmed events.
+/// An iterator over the events of a stream that fails if any are missing. Use it to build a state:
+/// unlike a [Read], it does not silently skip trimmed events.
 ///
 /// ```java
 /// client.history("account-7", "").from(snapshot.version() + 1).forEachRemaining(state::apply);
@@ -47,7 +47,8 @@ public final class StreamHistory implements Iterator<RecordedEvent> {
         this.source = source;
     }
 
-    /// Starts at a version, such as the one after a snapshot. Earlier events may be missing.
+    /// Starts at a version, such as the one after a snapshot. Earlier events may be missing. The
+    /// default is 0.
     ///
     /// @throws IllegalArgumentException if it is negative
     public StreamHistory from(long version) {
@@ -58,19 +59,22 @@ public final class StreamHistory implements Iterator<RecordedEvent> {
         return this;
     }
 
-    /// Ends before a version.
+    /// Stops before a version, which is not included. By default, the history goes to the end of
+    /// the stream.
     public StreamHistory before(long version) {
         endVersion = version;
         return this;
     }
 
-    /// Passes over trimmed events, and [counts them][#trimmedEvents].
+    /// Continues past trimmed events, and [counts them][#trimmedEvents]. By default, they cause a
+    /// [MissingEventsException].
     public StreamHistory allowTrimmed() {
         allowsTrimmed = true;
         return this;
     }
 
-    /// Fails at an event that is skipped or erased, instead of leaving it out.
+    /// Fails with a [MissingEventsException] at an event that is skipped or erased. By default,
+    /// such events are left out.
     public StreamHistory refusePlaceholders() {
         refusesPlaceholders = true;
         return this;
@@ -89,13 +93,13 @@ public final class StreamHistory implements Iterator<RecordedEvent> {
         return this;
     }
 
-    /// {@return the last version that it has returned or passed over} At the end, an append can
-    /// expect it.
+    /// {@return the last version that this iterator has returned or passed over} At the end of the
+    /// stream, use it as the expected version of an append.
     public long lastVersion() {
         return nextVersion - 1;
     }
 
-    /// {@return the number of trimmed events that it has passed over}
+    /// {@return the number of trimmed events that this iterator has passed over}
     public long trimmedEvents() {
         return trimmedEvents;
     }

@@ -10,12 +10,12 @@ import java.util.List;
 /// @param streams can be fewer than requested, or none, even if more pages follow
 /// @param nextPageToken the token for the next page; empty on the last one
 public record StreamPage(List<Summary> streams, String nextPageToken) {
-    /// Copies the list.
+    /// Creates a page with an unmodifiable copy of the list.
     public StreamPage {
         streams = List.copyOf(streams);
     }
 
-    /// The confirmed events of a stream, as the answering node knows them.
+    /// A summary of a stream's confirmed events, as the answering node knows them.
     ///
     /// @param stream its name
     /// @param partitionKey its name, unless the writer chose another key

@@ -10,10 +10,11 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// A running subscription. After a lost connection, it resumes behind the last delivered event, at
+/// A running subscription. After a lost connection, it resumes after the last delivered event, at
 /// the same or another server, without gaps or duplicates. It ends when it is closed, when the
-/// handler throws an exception, when retrying cannot help, or when the partition of a
-/// [Source#partition] ends: see [#done]. Other sources follow splits and merges.
+/// handler throws an exception, when retrying cannot help, when it reaches its
+/// [limit][SubscriptionBuilder#limit(long)], or when the partition of a [Source#partition] ends:
+/// see [#done]. Other sources follow splits and merges.
 public final class Subscription implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(Subscription.class.getName());
 
@@ -79,10 +80,11 @@ public final class Subscription implements AutoCloseable {
     /// {@return the position up to which events have been delivered, to resume from after a
     /// restart}
     ///
-    /// Unless it began at the first event or after a position, only the server knows the first
-    /// position, so this waits for it, at most for the timeout of the client. A handler cannot
-    /// wait, and gets [Position#START] until then: let it store the positions of
-    /// [EventHandler#onCheckpoint] and [EventHandler#onCaughtUp].
+    /// If the subscription began neither at the first event nor after a position, only the server
+    /// knows its first position. This method then waits for that position, at most for the timeout
+    /// of the client. A call from the handler does not wait, and returns [Position#START] until
+    /// then, so let the handler store the positions that [EventHandler#onCheckpoint] and
+    /// [EventHandler#onCaughtUp] get.
     ///
     /// @throws IllegalStateException if the first position has not arrived in time, or before the
     ///   subscription ended
@@ -90,8 +92,8 @@ public final class Subscription implements AutoCloseable {
         return run.position();
     }
 
-    /// {@return the place of an [ordered][SubscriptionBuilder#ordered] subscription after the
-    /// delivered events, for [SubscriptionBuilder#fromCheckpoint]}
+    /// {@return a checkpoint from which an [ordered][SubscriptionBuilder#ordered] subscription can
+    /// continue after the delivered events, for [SubscriptionBuilder#fromCheckpoint]}
     ///
     /// Waits for the first answer of a server, at most for the timeout of the client.
     ///
@@ -101,9 +103,11 @@ public final class Subscription implements AutoCloseable {
         return run.checkpoint();
     }
 
-    /// {@return completes when the subscription has ended} If it was not closed, it fails with the
-    /// exception of the handler or with a [RidgelineException]. No handler runs afterwards. If the
-    /// program never calls this method, the failure is logged.
+    /// {@return a future that completes when the subscription has ended} It completes normally if
+    /// the subscription was closed, has reached its limit, or has reached the end of a
+    /// [Source#partition]. Otherwise it fails with the exception of the handler or with a
+    /// [RidgelineException]. No handler runs afterwards. If the program never calls this method,
+    /// the failure is logged.
     public CompletableFuture<Void> done() {
         isWatched = true;
         return done;

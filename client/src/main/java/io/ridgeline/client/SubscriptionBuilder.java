@@ -73,7 +73,7 @@ public final class SubscriptionBuilder {
         return this;
     }
 
-    /// Starts behind a position, such as a stored checkpoint, which can come from another source,
+    /// Starts after a position, such as a stored checkpoint, which can come from another source,
     /// too. If the cluster does not contain this position, because it was set up again or restored
     /// from an older copy, the subscription ends with [ErrorCode#HISTORY_MISMATCH].
     ///
@@ -85,8 +85,8 @@ public final class SubscriptionBuilder {
         return this;
     }
 
-    /// Guarantees the [cluster order][Read#ordered] for [Source#all], also for new events. Other
-    /// sources always have this order.
+    /// Delivers the events of [Source#all] in the [cluster order][Read#ordered], including new
+    /// events. Other sources always have this order.
     ///
     /// While any partition has no quorum, no events arrive: see [EventHandler#onStalled]. The
     /// subscription ends with [ErrorCode#UPGRADE_REQUIRED] until the upgrade from release 0.2 is
@@ -96,7 +96,7 @@ public final class SubscriptionBuilder {
         return this;
     }
 
-    /// Continues an [#ordered] subscription or read. Implies [#ordered].
+    /// Starts at the checkpoint of an earlier [#ordered] subscription or read. Implies [#ordered].
     ///
     /// @param checkpoint from [EventHandler#onOpaqueCheckpoint] or [EventIterator#checkpoint];
     ///   empty for the beginning. Other clusters refuse it with [ErrorCode#HISTORY_MISMATCH]
@@ -141,22 +141,24 @@ public final class SubscriptionBuilder {
         return this;
     }
 
-    /// Delivers only new events.
+    /// Starts at the end of the source, so that only new events are delivered. By default, a
+    /// subscription starts at the oldest event.
     public SubscriptionBuilder fromEnd() {
         atEnd = true;
         orderStart = OrderStart.getDefaultInstance();
         return this;
     }
 
-    /// Delivers only streams with this prefix. Several prefixes are alternatives.
+    /// Delivers only the events of streams whose names begin with a prefix. With several prefixes,
+    /// a stream must match one of them.
     ///
-    /// @param prefix of the stream
+    /// @param prefix the beginning of the names
     public SubscriptionBuilder streamPrefix(String prefix) {
         filter.addStreamPrefixes(Utf8.checked(prefix));
         return this;
     }
 
-    /// Delivers only events of this type. Several types are alternatives.
+    /// Delivers only the events of a type. With several types, an event must have one of them.
     ///
     /// @param type the type
     public SubscriptionBuilder type(String type) {
@@ -164,17 +166,17 @@ public final class SubscriptionBuilder {
         return this;
     }
 
-    /// Delivers only events with this tag. Several tags must all be present.
+    /// Delivers only the events with a tag. With several tags, an event must have all of them.
     ///
-    /// @param key of the tag
-    /// @param value of the tag
+    /// @param key the key of the tag
+    /// @param value the value of the tag
     public SubscriptionBuilder tag(String key, String value) {
         filter.addTags(Tag.newBuilder().setKey(Utf8.checked(key)).setValue(Utf8.checked(value)));
         return this;
     }
 
-    /// Includes the [notices of erasures][RecordedEvent#isErasureNotice] in the selected streams,
-    /// whatever the types and tags.
+    /// Also delivers the [erasure notices][RecordedEvent#isErasureNotice] of the selected streams,
+    /// regardless of the filters on types and tags. By default, a subscription gets no notices.
     ///
     /// @throws IllegalStateException if the source is a single stream
     public SubscriptionBuilder erasureNotices() {
@@ -219,8 +221,8 @@ public final class SubscriptionBuilder {
         return this;
     }
 
-    /// Ends the subscription after a number of events. [Subscription#position] is then that of the
-    /// last one.
+    /// Ends the subscription after a number of events. [Subscription#position] is then the position
+    /// of the last one. By default, there is no limit.
     ///
     /// @param count above 0
     public SubscriptionBuilder limit(long count) {

@@ -41,7 +41,8 @@ final class SubscriptionRun {
     /// Completes once `position` is one to resume from, or the subscription has ended without one.
     private final CompletableFuture<Boolean> hasPosition = new CompletableFuture<>();
 
-    /// Completes like `hasPosition`, for `checkpoint`.
+    /// Completes once `checkpoint` is one to resume from, or the subscription has ended without
+    /// one.
     private final CompletableFuture<Boolean> hasCheckpoint = new CompletableFuture<>();
 
     private final StallReports stalls;

@@ -16,9 +16,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// Sets or cancels a timer of a stream, as a part of an [Append]. When it is due, the timer appends
-/// an event with the data `{}` to that stream: exactly once, never early, and never after its
-/// cancellation.
+/// A change that sets or cancels a timer of a stream, as a part of an [Append]. When it is due, the
+/// timer appends an event with the data `{}` to that stream: exactly once, never early, and never
+/// after its cancellation.
 ///
 /// ```java
 /// TimerChange due = TimerChange.after("payment", Duration.ofMinutes(15), "PaymentDue");
@@ -28,9 +28,9 @@ import org.jspecify.annotations.Nullable;
 /// A name has 1 to 128 bytes of UTF-8, without control characters and `/`. It outlasts erasures, so
 /// keep personal data out of it. Setting a timer replaces a pending one with its name.
 ///
-/// Immutable; the `with…` methods return changed copies, and throw [IllegalStateException] if they
-/// describe the event of a cancellation. Without [an id][#withId], one object can serve many
-/// appends.
+/// Immutable; the `with…` methods return changed copies, and those that describe the timer's event
+/// throw [IllegalStateException] for a cancellation. Without [an id][#withId], one object can serve
+/// many appends.
 public final class TimerChange {
     private static final Instant DUE_MAX =
             LocalDateTime.of(9999, 12, 31, 23, 59, 59, 999_999_000).toInstant(ZoneOffset.UTC);
@@ -51,7 +51,7 @@ public final class TimerChange {
         this.tags = tags;
     }
 
-    /// {@return a timer that is due at a time}
+    /// {@return a change that sets a timer which is due at the given time}
     ///
     /// @param dueAt from 1970 to the year 9999, rounded up to microseconds. A time in the past is
     ///   due at once
@@ -66,7 +66,8 @@ public final class TimerChange {
         return of(name, type, NewTimer.newBuilder().setDueMicros(Micros.of(dueAt.plusNanos(999))));
     }
 
-    /// {@return a timer that is due some time after its append, by the clocks of the cluster}
+    /// {@return a change that sets a timer which is due the given delay after its append, by the
+    /// clocks of the cluster}
     ///
     /// @param delay from zero to 100 years, rounded up to microseconds
     /// @param type the type of its event, such as `PaymentDue`
@@ -85,42 +86,45 @@ public final class TimerChange {
                 Utf8.checked(name), null, timer.setType(Utf8.checked(type)).build(), TagSet.EMPTY);
     }
 
-    /// {@return the cancellation of a timer, which also succeeds if there is none}
+    /// {@return a change that cancels a timer} Its append also succeeds if there is no such timer.
     public static TimerChange cancel(String name) {
         return new TimerChange(Utf8.checked(name), null, null, TagSet.EMPTY);
     }
 
-    /// {@return a copy with an id, which makes its append safe to repeat} By default, the id
-    /// follows from the first event of the append. An append without events generates one.
+    /// {@return a copy with an id, which makes its append safe to repeat} By default, the id is
+    /// derived from the first event of the append. An append without events generates one.
     ///
     /// @param newId unique among the events and timer changes of the partition key
     public TimerChange withId(UUID newId) {
         return new TimerChange(name, newId, timer, tags);
     }
 
-    /// {@return a copy whose event has one more tag} Erasures by that tag reach the timer, too.
+    /// {@return a copy whose timer appends an event with one more tag} An erasure by that tag also
+    /// ends the timer.
     public TimerChange withTag(String key, String value) {
         requireTimer();
         return new TimerChange(name, id, timer, tags.with(Utf8.checked(key), Utf8.checked(value)));
     }
 
-    /// {@return a copy that names the schema of its event}
+    /// {@return a copy with the schema id of the event that the timer appends}
     ///
-    /// @param schema its id in a registry, as an unsigned number; 0 for none
+    /// @param schema the id in the schema registry, as an unsigned number; 0 for none, which is the
+    ///   default
     public TimerChange withSchemaId(int schema) {
         return with(it -> it.setSchemaId(schema));
     }
 
-    /// {@return a copy whose event has this metadata} By default, it is a JSON object with the name
-    /// of the timer as `$timer`, and with the [cause and trace context][Correlation].
+    /// {@return a copy with the metadata of the event that the timer appends} By default, the
+    /// metadata is a JSON object with the name of the timer as `$timer`, and with the [cause and
+    /// trace context][Correlation].
     ///
-    /// @param bytes copied; empty for the default
+    /// @param bytes the metadata, which is copied; empty for the default
     public TimerChange withMetadata(byte[] bytes) {
         return with(it -> it.setMetadata(ByteString.copyFrom(bytes)));
     }
 
-    /// {@return a copy that fires only after an operator has resumed the timers} Imports set their
-    /// timers like this.
+    /// {@return a copy whose timer is paused, so that it fires only after an operator has called
+    /// [Timers#resume]} Imports use this for the timers that they set.
     public TimerChange paused() {
         return with(it -> it.setPaused(true));
     }
@@ -137,27 +141,27 @@ public final class TimerChange {
         return timer;
     }
 
-    /// {@return the name among the timers of the stream}
+    /// {@return the name of the timer, which is unique within its stream}
     public String name() {
         return name;
     }
 
-    /// {@return the id; empty for the default}
+    /// {@return the id that was set with [#withId]; empty if none was set}
     public Optional<UUID> id() {
         return Optional.ofNullable(id);
     }
 
-    /// {@return whether it cancels the timer, instead of setting it}
+    /// {@return whether this change cancels the timer, instead of setting it}
     public boolean isCancellation() {
         return timer == null;
     }
 
-    /// {@return the type of the event; empty for a cancellation}
+    /// {@return the type of the timer's event; empty for a cancellation}
     public Optional<String> type() {
         return Optional.ofNullable(timer).map(NewTimer::getType);
     }
 
-    /// {@return the tags of the event, sorted by key, then by value}
+    /// {@return the tags of the timer's event, sorted by key, then by value}
     public List<Tag> tags() {
         return tags.toList();
     }

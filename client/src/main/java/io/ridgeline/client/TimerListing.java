@@ -17,12 +17,12 @@ public final class TimerListing {
     private final Function<ListTimersRequest, ListTimersResponse> anyNode;
     private final ListTimersRequest request;
 
-    /// A part of a listing.
+    /// A page of pending timers.
     ///
     /// @param timers can be fewer than requested, or none, even if more pages follow
     /// @param nextPageToken the token for the next page; empty on the last one
     public record Page(List<PendingTimer> timers, String nextPageToken) {
-        /// Copies the list.
+        /// Creates a page with an unmodifiable copy of the list.
         public Page {
             timers = List.copyOf(timers);
         }
@@ -34,9 +34,9 @@ public final class TimerListing {
         this.request = request;
     }
 
-    /// {@return only the timers of one stream}
+    /// {@return a copy that lists only the timers of one stream}
     ///
-    /// @param partitionKey empty if it is the stream
+    /// @param partitionKey the partition key of the stream; empty if it is the stream's name
     /// @throws IllegalArgumentException if the stream is empty
     public TimerListing ofStream(String stream, String partitionKey) {
         if (stream.isEmpty()) {
@@ -48,21 +48,23 @@ public final class TimerListing {
                         .setPartitionKey(Utf8.checked(partitionKey)));
     }
 
-    /// {@return only the timers whose due time has passed}
+    /// {@return a copy that lists only the timers whose due time has passed}
     public TimerListing onlyDue() {
         return with(request.toBuilder().setOnlyDue(true));
     }
 
-    /// {@return the timers that were pending just after the event with an
-    /// [ordinal][RecordedEvent#ordinal]} A copy of the events up to there has each timer either as
-    /// pending or as fired. Timers that were erased or deleted since are left out.
+    /// {@return a copy that lists the timers that were pending just after the event with an
+    /// [ordinal][RecordedEvent#ordinal]} Use it to export timers together with the events up to
+    /// that ordinal: each timer is then either listed or has fired. Timers that were erased or
+    /// deleted since are left out.
     public TimerListing atOrdinal(long ordinal) {
         return with(request.toBuilder().clearAtCheckpoint().setAtOrdinal(ordinal));
     }
 
-    /// {@return the timers that were pending at the [checkpoint][EventIterator#checkpoint] of a
-    /// forward read} At the end of the read, this differs from [#atOrdinal] with its last event: it
-    /// includes the timers that were set or cancelled after that event.
+    /// {@return a copy that lists the timers that were pending at the
+    /// [checkpoint][EventIterator#checkpoint] of a forward read} At the end of the read, this
+    /// differs from [#atOrdinal] with the last event: it also takes into account the timers that
+    /// were set or cancelled after that event.
     ///
     /// @throws IllegalArgumentException if the text is not a checkpoint
     public TimerListing atCheckpoint(String checkpoint) {
@@ -79,8 +81,8 @@ public final class TimerListing {
         return new TimerListing(anyNode, changed.build());
     }
 
-    /// {@return the timers} This fetches the first page, and the stream fetches the others as it is
-    /// consumed. Both block, and throw [RidgelineException].
+    /// {@return a stream of the selected timers} This call fetches the first page, and the stream
+    /// fetches the others as it is consumed. Both block, and throw [RidgelineException].
     public Stream<PendingTimer> stream() {
         return Stream.iterate(
                         page("", 0),
@@ -92,10 +94,10 @@ public final class TimerListing {
                 .flatMap(page -> page.timers().stream());
     }
 
-    /// {@return one page} Blocks, and throws [RidgelineException].
+    /// {@return one page of the selected timers} Blocks, and throws [RidgelineException].
     ///
     /// @param token empty for the first page
-    /// @param limit the most timers: up to 1,000, which is also the meaning of 0
+    /// @param limit the maximum number of timers in the page, up to 1,000; 0 for 1,000
     public Page page(String token, int limit) {
         ListTimersResponse page =
                 anyNode.apply(request.toBuilder().setPageToken(token).setLimit(limit).build());

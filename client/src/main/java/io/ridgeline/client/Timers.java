@@ -28,30 +28,31 @@ public final class Timers {
         this.calls = calls;
     }
 
-    /// {@return the timers of a stream that is its own partition key, the earliest first}
+    /// {@return the pending timers of a stream whose partition key is its name, the earliest first}
     public List<PendingTimer> pending(String stream) {
         return pending(stream, "");
     }
 
-    /// {@return the timers of a stream, the earliest first}
+    /// {@return the pending timers of a stream, the earliest first}
     ///
-    /// @param partitionKey empty if it is the stream
+    /// @param partitionKey the partition key of the stream; empty if it is the stream's name
     public List<PendingTimer> pending(String stream, String partitionKey) {
         return list().ofStream(stream, partitionKey).stream()
                 .sorted(Comparator.comparing(PendingTimer::dueAt).thenComparing(PendingTimer::name))
                 .toList();
     }
 
-    /// {@return the timer of a stream with a name; empty if none is pending}
+    /// {@return the pending timer with the given name in a stream; empty if there is none}
     ///
-    /// @param partitionKey empty if it is the stream
+    /// @param partitionKey the partition key of the stream; empty if it is the stream's name
     public Optional<PendingTimer> find(String stream, String partitionKey, String name) {
         return list().ofStream(stream, partitionKey).stream()
                 .filter(timer -> timer.name().equals(name))
                 .findFirst();
     }
 
-    /// {@return the timers of all streams to which the user has access} Nothing is fetched yet.
+    /// {@return a listing of the pending timers of all streams to which the user has access}
+    /// Nothing is fetched yet.
     public TimerListing list() {
         return new TimerListing(this::page, ListTimersRequest.getDefaultInstance());
     }
@@ -62,8 +63,8 @@ public final class Timers {
 
     /// Cancels a timer. A later timer with the same name is left alone.
     ///
-    /// @return false if it had fired, or was cancelled or replaced. That includes an earlier
-    ///   attempt of this call whose answer was lost
+    /// @return false if the timer had already fired, or was cancelled or replaced, possibly by an
+    ///   earlier attempt of this call whose answer was lost
     public boolean cancel(PendingTimer timer) {
         return command(TimersGrpc.getCancelTimerMethod(), timer);
     }
@@ -71,7 +72,8 @@ public final class Timers {
     /// Appends the event of a timer now, even if it is paused or not due. A later timer with the
     /// same name is left alone.
     ///
-    /// @return as for [#cancel]
+    /// @return false if the timer had already fired, or was cancelled or replaced, possibly by an
+    ///   earlier attempt of this call whose answer was lost
     public boolean fire(PendingTimer timer) {
         return command(TimersGrpc.getFireTimerMethod(), timer);
     }
@@ -88,10 +90,11 @@ public final class Timers {
         return send(method, request, true).hasTimer();
     }
 
-    /// Lets the timers fire that wait after a restore, a recovery, an import or a jump of the
+    /// Resumes the timers that are paused after a restore, a recovery, an import or a jump of the
     /// clocks. Needs access to all streams, and a quorum of every partition.
     ///
-    /// @return the doubts, for people, that this has settled; imported timers are not among them
+    /// @return human-readable reasons for the pause that this call has cleared; imported timers are
+    ///   not among them
     public List<String> resume() {
         return List.copyOf(
                 send(

@@ -9,9 +9,9 @@ import java.util.concurrent.CompletableFuture;
 /// client.trim("sensor-7").keepLast(1_000).send();
 /// ```
 ///
-/// Reads, subscriptions and queries then omit these events, also subscribers that have not got them
-/// yet. The versions of the stream continue, and the ids of the events stay taken. Each replica
-/// frees the space later.
+/// Reads, subscriptions and queries then omit these events, even for subscribers that have not
+/// received them yet. The versions of the stream continue, and the ids of the events stay taken.
+/// Each replica frees the space later.
 ///
 /// It is safe to send the same object again: it takes effect once. Not thread-safe.
 public final class Trim {
@@ -23,7 +23,7 @@ public final class Trim {
         message.setStream(stream).setId(Ids.encode(EventIds.next()));
     }
 
-    /// Sets the partition key of the stream, which is the stream by default.
+    /// Sets the partition key of the stream, which is the stream's name by default.
     public Trim partitionKey(String key) {
         request.partitionKey(key);
         return this;
@@ -40,7 +40,7 @@ public final class Trim {
 
     /// Deletes all but the newest events.
     ///
-    /// @param count from 0
+    /// @param count the number of events to keep, from 0
     public Trim keepLast(long count) {
         message.setKeepLast(requireNotNegative(count));
         return this;
@@ -53,7 +53,8 @@ public final class Trim {
         return this;
     }
 
-    /// Trims only if the stream is in this state.
+    /// Sets a condition on the stream. If it does not hold, the trim fails with a
+    /// [VersionConflictException]. By default, there is none.
     public Trim expect(Expect expect) {
         request.expect(expect);
         return this;
@@ -66,7 +67,9 @@ public final class Trim {
         return number;
     }
 
-    /// Sends the trim and waits until it is on stable storage. Fails like [Append#send].
+    /// Sends the trim and waits until it is on stable storage. If it fails with an
+    /// [IndeterminateException], send the same object again. See [Append#send] for the other
+    /// exceptions.
     ///
     /// @return the position of the trim, which other clients can pass to [Read#atLeast]
     /// @throws IllegalStateException without [#upTo], [#keepLast] or [#tombstone]
@@ -74,9 +77,11 @@ public final class Trim {
         return request().send().position();
     }
 
-    /// Sends the trim without blocking, like [Append#sendAsync].
+    /// Sends the trim without blocking. If too many appends are in flight, it fails at once with
+    /// [ErrorCode#OVERLOADED].
     ///
-    /// @return the position of the trim
+    /// @return a future for the position of the trim. It completes on the client's own thread, so
+    ///   dependent actions must not block; it fails with a [RidgelineException]
     public CompletableFuture<Position> sendAsync() {
         return request().sendAsync().thenApply(AppendResult::position);
     }

@@ -34,18 +34,19 @@ public final class Upcasters {
         steps = Map.copyOf(builder.steps);
     }
 
-    /// {@return a builder without types}
+    /// {@return a new builder, which has no targets or steps yet}
     public static Builder builder() {
         return new Builder();
     }
 
-    /// {@return the target schema of a type; 0 if it has none}
+    /// {@return the id of the schema to which events of a type are converted; 0 if the type has no
+    /// target}
     public int targetOf(String type) {
         return targets.getOrDefault(type, 0);
     }
 
-    /// {@return the event with the data and the id of its target schema} All else is unchanged,
-    /// including the content type.
+    /// {@return an event converted to the target schema of its type} Only the data and the schema
+    /// id change. All else is unchanged, including the content type.
     ///
     /// @throws UpcastException if a step is missing or fails
     public RecordedEvent upcast(RecordedEvent event) {
@@ -67,9 +68,10 @@ public final class Upcasters {
                                 new UpcastException(event, from, problem, cause)));
     }
 
-    /// {@return some data of a type in its target schema} It suits tests of the steps.
+    /// {@return the data of an event, converted to the target schema of its type} Use it to test
+    /// the steps.
     ///
-    /// @param schemaId that of the data; 0 counts as 1
+    /// @param schemaId the id of the schema that the data has; 0 counts as 1
     /// @throws IllegalArgumentException if a step is missing or fails
     public byte[] upcast(String type, int schemaId, byte[] data) {
         return convert(
@@ -102,7 +104,7 @@ public final class Upcasters {
         return data;
     }
 
-    /// {@return a handler that upcasts events and passes them on}
+    /// {@return a handler that upcasts events and passes them on to the given handler}
     ///
     /// An [UpcastException] ends the subscription, and [Subscription#done] reports it. The handler
     /// gets no event of that batch and no later checkpoint, so no event is skipped.
@@ -150,7 +152,7 @@ public final class Upcasters {
         };
     }
 
-    /// Collects targets and steps. Not thread-safe.
+    /// Builds [Upcasters] from target schemas and conversion steps. Not thread-safe.
     public static final class Builder {
         private final Map<String, Integer> targets = new HashMap<>();
         private final Map<Step, UnaryOperator<byte[]>> steps = new HashMap<>();
@@ -165,8 +167,8 @@ public final class Upcasters {
             return this;
         }
 
-        /// Adds the step from a schema to the next one. Use [UnaryOperator#identity] if the data
-        /// needs no change.
+        /// Adds the step that converts the data of an event type from one schema to the next. Use
+        /// [UnaryOperator#identity] if the data needs no change.
         ///
         /// @param fromSchemaId from 1
         /// @param step a pure function of the data: it runs again for every read, on any thread
@@ -179,7 +181,8 @@ public final class Upcasters {
             return this;
         }
 
-        /// Adds a [step][#step] for data that is UTF-8 text, such as JSON.
+        /// Adds the step that converts UTF-8 text, such as JSON, from one schema of an event type
+        /// to the next. It must be a pure function; see [#step].
         public Builder textStep(String type, int fromSchemaId, UnaryOperator<String> step) {
             return step(
                     type,

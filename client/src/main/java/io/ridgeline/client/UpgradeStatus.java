@@ -17,18 +17,18 @@ import java.util.stream.Collectors;
 public record UpgradeStatus(
         int newestVersion, List<Node> nodes, SortedMap<Integer, Integer> logVersions) {
 
-    /// Copies the collections.
+    /// Creates a status with unmodifiable copies of the collections.
     public UpgradeStatus {
         nodes = List.copyOf(nodes);
         logVersions = Collections.unmodifiableSortedMap(new TreeMap<>(logVersions));
     }
 
-    /// A node during an upgrade.
+    /// The state of a node during an upgrade.
     ///
     /// @param member its state, as another node sees it
     /// @param release the version of its software; empty if it does not answer
-    /// @param obstacle the reason why the upgrade cannot be finished before something is done about
-    ///   this node, and what; empty if there is none
+    /// @param obstacle why this node keeps the upgrade from being finished, and the remedy; empty
+    ///   if it does not
     public record Node(NodeStatus.Member member, String release, String obstacle) {}
 
     /// Combines the reports of all nodes that answer.

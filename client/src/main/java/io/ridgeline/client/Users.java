@@ -22,8 +22,8 @@ import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 
-/// The users of the cluster. A change takes effect on all nodes, also on those that return later,
-/// and leaves an audit record. Thread-safe.
+/// Manages the users of the cluster. A change takes effect on all nodes, also on those that return
+/// later, and leaves an audit record. Thread-safe.
 ///
 /// All methods need the role `admin`, block, and throw [RidgelineException]. They are safe to
 /// repeat with the same token. Only the hash of a token leaves this process. The messages are those
@@ -39,7 +39,7 @@ public final class Users {
         this.nodes = nodes;
     }
 
-    /// {@return a token with 256 random bits}
+    /// {@return a new login token with 256 random bits}
     public static String newToken() {
         byte[] random = new byte[TOKEN_BYTES];
         new SecureRandom().nextBytes(random);
@@ -55,7 +55,8 @@ public final class Users {
                 .getUsersList();
     }
 
-    /// {@return the users that commands manage, with the hashes of their tokens, for a backup}
+    /// {@return the definitions of the users, with the hashes of their tokens, for a backup} Users
+    /// that are configured in the files of the nodes are left out.
     public List<AddUserRequest> definitions() {
         ListUsersResponse response =
                 RidgelineClient.await(
@@ -73,10 +74,10 @@ public final class Users {
         return response.getDefinitionsList();
     }
 
-    /// Adds a user of another cluster, whose token stays valid.
+    /// Adds a user from the backup of another cluster. The user's token stays valid.
     ///
     /// @param definition from [#definitions]
-    /// @return the nodes on which it has taken effect
+    /// @return the nodes on which the change has taken effect
     public UserChange restore(AddUserRequest definition) {
         return change(UsersGrpc.getAddUserMethod(), definition);
     }
@@ -85,7 +86,7 @@ public final class Users {
     ///
     /// @param token from [#newToken]; empty for a user that logs in only with a certificate or a
     ///   JSON Web Token
-    /// @return the nodes on which it has taken effect
+    /// @return the nodes on which the change has taken effect
     public UserChange add(UserInfo user, String token) {
         return change(
                 UsersGrpc.getAddUserMethod(),
@@ -94,7 +95,7 @@ public final class Users {
 
     /// Removes a user, and ends its open calls within seconds.
     ///
-    /// @return the nodes on which it has taken effect
+    /// @return the nodes on which the change has taken effect
     public UserChange remove(String name) {
         return change(
                 UsersGrpc.getRemoveUserMethod(),
@@ -106,7 +107,7 @@ public final class Users {
     /// @param token from [#newToken]
     /// @param grace the time for which the previous tokens remain valid, from zero to 365 days, in
     ///   whole seconds
-    /// @return the nodes on which it has taken effect
+    /// @return the nodes on which the change has taken effect
     public UserChange rotate(String name, String token, Duration grace) {
         if (grace.isNegative()) {
             throw new IllegalArgumentException("the grace period is negative: " + grace);

@@ -30,19 +30,23 @@ import org.jspecify.annotations.Nullable;
 public final class WholeTransactions implements EventHandler {
     private static final String SEPARATOR = ";";
 
-    /// Handles events on the thread of the subscription. An exception ends it.
+    /// Handles the events that [WholeTransactions] passes on, on the thread of the subscription. An
+    /// exception ends the subscription.
     public interface Handler {
         /// Handles all events of a transaction over several keys, or any other single event.
         void onEvents(List<RecordedEvent> events);
 
         /// Handles a checkpoint. Store it together with the data derived from the events so far.
         ///
-        /// @param checkpoint a position, and the events before it that are still held back
+        /// @param checkpoint the text to pass to [WholeTransactions#resume]. It has a position, and
+        ///   the places of the events before it that are still held back
         default void onCheckpoint(String checkpoint) {}
 
-        /// Handles a notice of [EventHandler#onStalled].
+        /// Called when partitions have held up an ordered subscription for seconds, and again when
+        /// that changes. See [EventHandler#onStalled].
         ///
-        /// @param partitions the partitions for which an ordered subscription waits
+        /// @param partitions the partitions for which the subscription waits; empty once it
+        ///   continues
         default void onStalled(List<Integer> partitions) {}
 
         /// Handles the events of a transaction whose other events have not arrived within the
@@ -84,10 +88,11 @@ public final class WholeTransactions implements EventHandler {
         this.handler = handler;
     }
 
-    /// Continues from a checkpoint. Blocks to read the events that were held back then.
+    /// Creates an instance that continues from a checkpoint. Blocks to read the events that were
+    /// held back at that checkpoint.
     ///
     /// @param checkpoint from [Handler#onCheckpoint]; empty for the beginning
-    /// @throws IllegalArgumentException if it is something else
+    /// @throws IllegalArgumentException if the text is not a checkpoint
     public static WholeTransactions resume(
             RidgelineClient client, String checkpoint, Handler handler) {
         List<Position> positions =
@@ -111,11 +116,13 @@ public final class WholeTransactions implements EventHandler {
         return start;
     }
 
-    /// Sets when to give up on the oldest transaction. Call it before the subscription starts.
+    /// Sets the limits beyond which the oldest incomplete transaction goes to
+    /// [Handler#onIncomplete]. Both are checked at checkpoints. Call it before the subscription
+    /// starts.
     ///
-    /// @param bytesMax the size of all held events; 64 MiB by default
-    /// @param wait the time that a transaction may take once the subscription has caught up, which
-    ///   is checked at checkpoints; one minute by default
+    /// @param bytesMax the maximum size of all held events, in bytes; 64 MiB by default
+    /// @param wait the time that a transaction may take once the subscription has caught up; one
+    ///   minute by default
     public WholeTransactions limits(long bytesMax, Duration wait) {
         heldBytesMax = bytesMax;
         patience = wait;

@@ -36,8 +36,8 @@
 ///
 /// ## For operators
 ///
-/// The `ridgeline` command and the console do the same without code. Most of these calls need a
-/// role beyond `writer`.
+/// The `ridgeline` command and the console offer these operations without code. Most of these calls
+/// need a role beyond `writer`.
 ///
 /// | task | start at | also uses |
 /// | --- | --- | --- |
