@@ -45,7 +45,7 @@ public final class DecisionFixture<S, E> {
         this.timers = timers;
     }
 
-    /// {@return a fixture without events, whose clock stands at the present time}
+    /// {@return a fixture without events, whose clock is fixed at the current time}
     ///
     /// @param <S> the type of the state, which must be immutable
     /// @param <E> the sealed interface of the events
@@ -56,12 +56,12 @@ public final class DecisionFixture<S, E> {
                 EventTypes.of(sealed), initial, evolve, List.of(), VirtualTimers.none());
     }
 
-    /// {@return a copy whose clock stands at a time} That fires no timer.
+    /// {@return a copy whose clock is set to the given time} Setting the clock fires no timer.
     public DecisionFixture<S, E> at(Instant now) {
         return with(List.of(), timers.at(now));
     }
 
-    /// {@return a copy in which further events have happened}
+    /// {@return a copy in which the given events have happened after the earlier ones}
     @SafeVarargs
     public final DecisionFixture<S, E> given(E... events) {
         List<E> more = new ArrayList<>();
@@ -71,7 +71,8 @@ public final class DecisionFixture<S, E> {
         return with(tagged(more), timers);
     }
 
-    /// {@return a copy with the events and the timers of a command, which sees all events}
+    /// {@return a copy in which a command has run, with the events and the timers that it has
+    /// returned} The command decides on the state after all earlier events.
     public DecisionFixture<S, E> givenCommand(Function<S, Changes<E>> decide) {
         Changes<E> decided = decide.apply(state(Query.all()));
         return with(tagged(decided.events()), timers.changed(decided.timers()));
@@ -93,24 +94,27 @@ public final class DecisionFixture<S, E> {
         return with(fired, left.at(end));
     }
 
-    /// {@return the outcome of a command on an aggregate, which sees all events}
+    /// {@return the outcome of a command on an aggregate} The command decides on the state after
+    /// all given events.
     public DecisionOutcome<S, E> when(Function<S, ? extends List<? extends E>> decide) {
         return when(Query.all(), decide);
     }
 
-    /// {@return the outcome of a decision by query, which sees only the matches} So the test also
-    /// finds a missing tag, and a query that is too narrow.
+    /// {@return the outcome of a command that decides only on the given events that match a query}
+    /// The test therefore also finds a missing tag, and a query that is too narrow.
     public DecisionOutcome<S, E> when(
             Query query, Function<S, ? extends List<? extends E>> decide) {
         return whenWithTimers(query, state -> Changes.ofAll(decide.apply(state)));
     }
 
-    /// {@return the outcome of a command on an aggregate that also returns timers}
+    /// {@return the outcome of a command that returns events and timers} The command decides on the
+    /// state after all given events.
     public DecisionOutcome<S, E> whenWithTimers(Function<S, Changes<E>> decide) {
         return whenWithTimers(Query.all(), decide);
     }
 
-    /// {@return the outcome of a decision by query that also returns timers}
+    /// {@return the outcome of a command that returns events and timers} The command decides only
+    /// on the given events that match the query.
     public DecisionOutcome<S, E> whenWithTimers(Query query, Function<S, Changes<E>> decide) {
         S before = state(query);
         Changes<E> decided;
@@ -126,7 +130,8 @@ public final class DecisionFixture<S, E> {
                 timers.changed(decided.timers()).names());
     }
 
-    /// {@return an outcome with the events of the timers that are due within some time}
+    /// {@return the outcome of letting time pass, which has the events of the timers that become
+    /// due}
     ///
     /// @throws IllegalArgumentException if the time is negative
     public DecisionOutcome<S, E> whenTimePasses(Duration time) {

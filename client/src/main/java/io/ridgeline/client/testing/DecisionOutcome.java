@@ -6,8 +6,8 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The events and timers, or the refusal, of a command in a [DecisionFixture] or a
-/// [ProcessFixture]. Each check throws an [AssertionError] unless it holds.
+/// The outcome of a command in a [DecisionFixture] or a [ProcessFixture]: its events and timers, or
+/// the exception with which it was refused. Each check throws an [AssertionError] unless it holds.
 ///
 /// @param <S> the type of the state
 /// @param <E> the sealed interface of the events
@@ -44,7 +44,7 @@ public final class DecisionOutcome<S, E> {
     /// Checks that the command has decided on exactly these events, in this order.
     ///
     /// @param expected none if it should succeed without an event
-    /// @return this
+    /// @return this outcome, for further checks
     @SafeVarargs
     public final DecisionOutcome<S, E> then(E... expected) {
         List<E> wanted = new ArrayList<>();
@@ -59,7 +59,7 @@ public final class DecisionOutcome<S, E> {
 
     /// Checks that the command has returned exactly these timers and cancellations, in this order.
     ///
-    /// @return this
+    /// @return this outcome, for further checks
     @SafeVarargs
     public final DecisionOutcome<S, E> thenTimers(TypedTimer<? extends E>... expected) {
         List<TypedTimer<? extends E>> wanted = new ArrayList<>();
@@ -71,7 +71,7 @@ public final class DecisionOutcome<S, E> {
 
     /// Checks that exactly the timers with these names are pending afterwards.
     ///
-    /// @return this
+    /// @return this outcome, for further checks
     public DecisionOutcome<S, E> thenPending(String... names) {
         return require("the pending timers", Arrays.stream(names).sorted().toList(), pending);
     }
@@ -88,7 +88,7 @@ public final class DecisionOutcome<S, E> {
 
     /// Checks that the command has succeeded, and left this state.
     ///
-    /// @return this
+    /// @return this outcome, for further checks
     public DecisionOutcome<S, E> thenState(S expected) {
         if (refusal != null) {
             throw failure("the state " + expected);
@@ -98,7 +98,7 @@ public final class DecisionOutcome<S, E> {
         return this;
     }
 
-    /// Checks that the command was refused with an exception of some class.
+    /// Checks that the command was refused with an exception of the given class.
     ///
     /// @param <X> the class
     /// @return the exception, for further checks

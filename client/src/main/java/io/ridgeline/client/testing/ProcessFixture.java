@@ -36,7 +36,7 @@ public final class ProcessFixture<S extends ProcessState<S, E>, E> {
         this.timers = timers;
     }
 
-    /// {@return a fixture before the first input, whose clock stands at the present time}
+    /// {@return a fixture before the first input, whose clock is fixed at the current time}
     ///
     /// @param <S> the type of the instance's state
     /// @param <E> the sealed interface of its own events
@@ -45,12 +45,12 @@ public final class ProcessFixture<S extends ProcessState<S, E>, E> {
         return new ProcessFixture<>(process, process.initial(), VirtualTimers.none());
     }
 
-    /// {@return a copy whose clock stands at a time} That fires no timer.
+    /// {@return a copy whose clock is set to the given time} Setting the clock fires no timer.
     public ProcessFixture<S, E> at(Instant now) {
         return new ProcessFixture<>(process, state, timers.at(now));
     }
 
-    /// {@return a copy that has decided on further inputs}
+    /// {@return a copy in which the instance has decided on the given inputs, in their order}
     public ProcessFixture<S, E> given(Object... inputs) {
         Run run = new Run();
         for (Object input : inputs) {
@@ -59,20 +59,22 @@ public final class ProcessFixture<S extends ProcessState<S, E>, E> {
         return run.fixture();
     }
 
-    /// {@return a copy in which time has passed, and which has decided on the timers that were due}
+    /// {@return a copy in which time has passed, and the instance has decided on the timers that
+    /// were due}
     public ProcessFixture<S, E> givenTimePassed(Duration time) {
         Run run = new Run();
         run.pass(time);
         return run.fixture();
     }
 
-    /// {@return the outcome of an input} It has no events if the instance has ended.
+    /// {@return the outcome of the instance's decision on an input} It has no events if the
+    /// instance has ended.
     public DecisionOutcome<S, E> when(Object input) {
         return outcomeOf(run -> run.decide(input));
     }
 
-    /// {@return the outcome of all decisions on the timers that are due within some time} That
-    /// includes the timers that these decisions set.
+    /// {@return the outcome of all decisions on the timers that become due within the given time}
+    /// These include the timers that these decisions set.
     public DecisionOutcome<S, E> whenTimePasses(Duration time) {
         return outcomeOf(run -> run.pass(time));
     }

@@ -1,4 +1,4 @@
-/// Tests of decisions that need no server.
+/// Fixtures that test decisions and processes without a server.
 @NullMarked
 package io.ridgeline.client.testing;
 

@@ -17,7 +17,7 @@ import java.util.Set;
 /// @param events the events to append
 /// @param timers the timers to set or cancel in the stream of the events
 public record Changes<E>(List<E> events, List<TypedTimer<? extends E>> timers) {
-    /// Copies the lists.
+    /// Creates the changes with unmodifiable copies of the lists.
     ///
     /// @throws IllegalArgumentException if two timers have the same name
     public Changes {
@@ -33,14 +33,14 @@ public record Changes<E>(List<E> events, List<TypedTimer<? extends E>> timers) {
         }
     }
 
-    /// {@return no events, and no timers}
+    /// {@return changes that append no events, and set or cancel no timers}
     ///
     /// @param <E> the sealed interface of the events
     public static <E> Changes<E> none() {
         return new Changes<>(List.of(), List.of());
     }
 
-    /// {@return one event, and any number of timers}
+    /// {@return changes that append one event, and set or cancel any number of timers}
     ///
     /// @param <E> the sealed interface of the events
     @SafeVarargs
@@ -52,7 +52,7 @@ public record Changes<E>(List<E> events, List<TypedTimer<? extends E>> timers) {
         return new Changes<>(List.of(event), all);
     }
 
-    /// {@return any number of events and timers}
+    /// {@return changes that append any number of events, and set or cancel any number of timers}
     ///
     /// @param <E> the sealed interface of the events
     @SafeVarargs
@@ -65,7 +65,7 @@ public record Changes<E>(List<E> events, List<TypedTimer<? extends E>> timers) {
         return new Changes<>(List.copyOf(events), all);
     }
 
-    /// {@return one timer without an event}
+    /// {@return changes that set or cancel one timer, and append no event}
     ///
     /// @param <E> the sealed interface of the events
     public static <E> Changes<E> ofTimer(TypedTimer<? extends E> timer) {

@@ -50,7 +50,8 @@ public final class EventContract<E> {
         return of(EventTypes.of(sealed));
     }
 
-    /// {@return the contract of some types, with their upcasters and the default mapping}
+    /// {@return the contract of the given event types, with their upcasters and the default
+    /// mapping}
     ///
     /// @param <E> the sealed interface
     public static <E> EventContract<E> of(EventTypes<E> types) {
@@ -64,27 +65,28 @@ public final class EventContract<E> {
         return of(events.types()).withMapping(events.codec().json());
     }
 
-    /// {@return a copy that converts events with the application's own mapping}
+    /// {@return a copy that converts events with the given JSON mapping, such as the application's
+    /// own} Without one, a contract uses the [default mapping][TypedClient#defaultMapping].
     public EventContract<E> withMapping(JsonMapping mapping) {
         return new EventContract<>(types, mapping, samples);
     }
 
-    /// {@return a copy that records an event instead of a generated sample of its record} Give one
-    /// if the record's constructor validates its arguments. Fill every component, with a value that
-    /// is the same in each run.
+    /// {@return a copy that uses the given event as a sample of its record, instead of a generated
+    /// one} Give a sample if the record's constructor validates its arguments. Fill every
+    /// component, with a value that is the same in each run.
     public EventContract<E> withSample(E event) {
         List<E> more = new ArrayList<>(samples);
         more.add(event);
         return new EventContract<>(types, json, more);
     }
 
-    /// Reads every sample of the file with today's records. If all are read as they were written,
-    /// it adds the forms that are new, and keeps the old ones.
+    /// Checks that the current records read every sample in the contract file as it was written. If
+    /// they do, it adds samples of new or changed records to the file, and keeps the old ones.
     ///
-    /// @param file is created if it is missing
+    /// @param file the contract file, which is created if it is missing
     /// @throws AssertionError if stored events would be misread or overlooked, with the remedy. It
-    ///   is also thrown once after a change of the file, so that no build passes with an outdated
-    ///   one
+    ///   is also thrown once after this method has changed the file, so that no build passes with
+    ///   an outdated one
     /// @throws UncheckedIOException if the file cannot be read or written
     public void verify(Path file) {
         RecordCodec<E> codec =

@@ -20,14 +20,14 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// The records of a sealed interface, as types of events. Immutable and thread-safe.
+/// Maps the records of a sealed interface to the types of stored events. Immutable and thread-safe.
 ///
 /// ```java
 /// EventTypes.of(CartEvent.class).ignoring("CartViewed").upcasting(upcasters)
 /// ```
 ///
-/// The type of an event is the simple name of its record, or that in [EventType]. It only ever
-/// selects one of these records: no class is loaded by a name in an event.
+/// The type of an event is the simple name of its record, or the name in its [EventType]
+/// annotation. It only ever selects one of these records: no class is loaded by a name in an event.
 ///
 /// @param <E> the sealed interface
 public final class EventTypes<E> {
@@ -55,15 +55,17 @@ public final class EventTypes<E> {
     /// interfaces}
     ///
     /// @param <E> the sealed interface
-    /// @throws IllegalArgumentException if it permits anything else, or two records have one type
+    /// @throws IllegalArgumentException if the interface permits anything but records and sealed
+    ///   interfaces, or if two records have the same type
     public static <E> EventTypes<E> of(Class<E> sealed) {
         SortedMap<String, RecordType> byName = new TreeMap<>();
         collect(sealed, byName);
         return new EventTypes<>(sealed, byName, Set.of(), Map.of());
     }
 
-    /// {@return whether a class can be the root or one of the records of [#of]} It is true for
-    /// records, abstract sealed types, and the final classes and objects of Kotlin.
+    /// {@return whether a class can be passed to [#of], or be one of the event classes that it
+    /// finds} It is true for records, abstract sealed types, and the final classes and objects of
+    /// Kotlin.
     public static boolean isEventClass(Class<?> type) {
         return RecordType.accepts(type) || Shape.isChoice(type);
     }
@@ -73,11 +75,11 @@ public final class EventTypes<E> {
         return isEventClass(type) && !sealedAbove(type).isEmpty();
     }
 
-    /// {@return the sealed interface under which a handler of one record, or of a part of the
-    /// hierarchy, reads events} It is the nearest one whose types the application has declared, or
-    /// else the farthest valid one.
+    /// {@return the sealed interface through which a handler of one record, or of a part of a
+    /// sealed hierarchy, decodes events} It is the nearest enclosing interface whose types the
+    /// application has declared, or else the farthest one that [#of] accepts.
     ///
-    /// @throws IllegalArgumentException if none is valid
+    /// @throws IllegalArgumentException if there is no such interface
     public static Class<?> familyOf(Class<?> event, Predicate<Class<?>> isDeclared) {
         List<Class<?>> candidates = sealedAbove(event);
         if (candidates.isEmpty()) {
@@ -139,10 +141,10 @@ public final class EventTypes<E> {
         }
     }
 
-    /// {@return a copy that passes over the events of some types} Any other unknown type is an
-    /// error, since a state or a projection would be wrong without it.
+    /// {@return a copy that skips the events of the given types when it decodes} Any other unknown
+    /// type is an error, since a state or a projection would be wrong without it.
     ///
-    /// @throws IllegalArgumentException if a record has one of them
+    /// @throws IllegalArgumentException if a record has one of these types
     public EventTypes<E> ignoring(String... types) {
         Set<String> more = new HashSet<>(ignored);
         for (String type : types) {
@@ -156,7 +158,8 @@ public final class EventTypes<E> {
         return new EventTypes<>(root, byName, more, upcasters);
     }
 
-    /// {@return a copy that upcasts old events before it reads them}
+    /// {@return a copy that upcasts old events with the given upcasters before it decodes them}
+    /// They replace any earlier upcasters; by default, there are none.
     ///
     /// @throws IllegalArgumentException if the target of a type is not the
     ///   [schema][EventType#schema] of its record, so that new events would be upcast, too
@@ -209,24 +212,25 @@ public final class EventTypes<E> {
         return new EventTypes<>(root, byName, allIgnored, byType);
     }
 
-    /// {@return the sealed interface}
+    /// {@return the sealed interface whose records are the events}
     public Class<E> root() {
         return root;
     }
 
-    /// {@return the types of all records, sorted}
+    /// {@return the event types of all records, sorted}
     public Set<String> names() {
         return Collections.unmodifiableSet(byName.keySet());
     }
 
-    /// {@return the record for a type; empty if it has none}
+    /// {@return the record class for an event type; empty if there is none}
     public Optional<Class<?>> recordOf(String type) {
         return Optional.ofNullable(byName.get(type)).map(RecordType::record);
     }
 
-    /// {@return a query for the events of some records}
+    /// {@return a query for the events of the given records}
     ///
-    /// @param kinds records, or sealed interfaces for all of theirs; none for all records
+    /// @param kinds record classes, or sealed interfaces that stand for all their records; none for
+    ///   all records
     @SafeVarargs
     public final Query query(Class<? extends E>... kinds) {
         Set<String> names = new HashSet<>(kinds.length == 0 ? byName.keySet() : Set.of());

@@ -18,7 +18,7 @@ import java.io.UncheckedIOException;
 import java.time.OffsetDateTime;
 import java.time.ZonedDateTime;
 
-/// JSON through Jackson 2.
+/// A [JsonMapping] that uses Jackson 2.
 ///
 /// Times keep their offset and zone, a number that does not fit its component is refused, and the
 /// enums of the other version of Jackson are read, or refused if they are ambiguous.
@@ -30,7 +30,8 @@ public final class Jackson2Mapping implements JsonMapping {
 
     private final ObjectMapper mapper;
 
-    /// Uses the modules on the class path, writes times as text, and ignores unknown properties.
+    /// Creates a mapping that uses the Jackson modules on the class path, writes times as text, and
+    /// ignores unknown properties.
     public Jackson2Mapping() {
         this(
                 new ObjectMapper()
@@ -39,9 +40,9 @@ public final class Jackson2Mapping implements JsonMapping {
                         .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS));
     }
 
-    /// Uses the settings that a mapper has now.
+    /// Creates a mapping with the current settings of a mapper.
     ///
-    /// @param mapper is copied
+    /// @param mapper the mapper, which is copied
     public Jackson2Mapping(ObjectMapper mapper) {
         this.mapper =
                 mapper.copy()

@@ -16,7 +16,7 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.jsontype.PolymorphicTypeValidator;
 import tools.jackson.databind.module.SimpleModule;
 
-/// JSON through Jackson 3.
+/// A [JsonMapping] that uses Jackson 3.
 ///
 /// Times keep their offset and zone, a number that does not fit its component is refused, and the
 /// enums of the other version of Jackson are read, or refused if they are ambiguous.
@@ -28,8 +28,8 @@ public final class Jackson3Mapping implements JsonMapping {
 
     private final JsonMapper mapper;
 
-    /// Uses the modules on the class path, and ignores unknown properties. As in Jackson 2, a
-    /// missing number is 0.
+    /// Creates a mapping that uses the Jackson modules on the class path, and ignores unknown
+    /// properties. As in Jackson 2, a missing number is 0.
     public Jackson3Mapping() {
         this(
                 JsonMapper.builder()
@@ -38,9 +38,9 @@ public final class Jackson3Mapping implements JsonMapping {
                         .build());
     }
 
-    /// Uses the settings of a mapper.
+    /// Creates a mapping with the settings of a mapper.
     ///
-    /// @param mapper is copied
+    /// @param mapper the mapper, which is copied
     public Jackson3Mapping(JsonMapper mapper) {
         this.mapper =
                 mapper.rebuild()

@@ -8,9 +8,9 @@ public interface JsonMapping {
     /// @throws RuntimeException if it cannot be written
     byte[] write(Object value);
 
-    /// {@return the value that some JSON stands for}
+    /// {@return the value decoded from JSON in UTF-8}
     ///
-    /// @param <T> its class
+    /// @param <T> the class of the value
     /// @throws RuntimeException if the JSON does not fit the class
     <T> T read(byte[] json, Class<T> type);
 }

@@ -9,8 +9,12 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
-/// [Aggregates] whose events are records. It has the same cache, guarantees and exceptions, and
-/// also throws [EventMappingException]. Thread-safe; keep one for the whole application.
+/// Runs commands on one kind of aggregate whose events are records: loads the state of a stream,
+/// decides, and appends, and decides again after a conflict. Thread-safe; keep one for the whole
+/// application.
+///
+/// See [Aggregates] for the cache, the guarantees and the exceptions. Its methods also throw
+/// [EventMappingException].
 ///
 /// @param <S> the type of the state, which must be immutable
 /// @param <E> the sealed interface of the events
@@ -23,20 +27,24 @@ public final class TypedAggregates<S, E> {
         this.aggregates = aggregates;
     }
 
-    /// {@return the latest state of a stream under its [default key][Builder#partitionKey]}
+    /// {@return the latest state of a stream under its [default partition
+    /// key][Builder#partitionKey]} Blocks.
     public Aggregate<S> load(String stream) {
         return aggregates.load(stream);
     }
 
-    /// {@return the latest state of a stream}
+    /// {@return the latest state of a stream} Blocks.
     ///
-    /// @param partitionKey the key that it is written with; empty for the default
+    /// @param partitionKey the partition key of the stream; empty for the
+    ///   [default][Builder#partitionKey]
     public Aggregate<S> load(String stream, String partitionKey) {
         return aggregates.load(stream, partitionKey);
     }
 
-    /// Runs a command on a stream under its [default key][Builder#partitionKey], like
-    /// [#execute(String, String, Function)].
+    /// Runs a command on a stream under its [default partition key][Builder#partitionKey]: loads
+    /// the state, decides, and appends the new events. Blocks, and decides again after a conflict,
+    /// so the decision must have no side effects. See [#execute(String, String, Function)] for the
+    /// details.
     ///
     /// @return the new state and events
     public TypedResult<S, E> execute(
@@ -48,7 +56,8 @@ public final class TypedAggregates<S, E> {
     /// applies the events before it sends them, so nothing is stored if that throws. See
     /// [Aggregates#execute(String, String, Function)] for conflicts and exceptions.
     ///
-    /// @param partitionKey the key that the stream is written with; empty for the default
+    /// @param partitionKey the partition key of the stream; empty for the
+    ///   [default][Builder#partitionKey]
     /// @param decide returns the events to append, possibly none, or throws an exception to refuse
     ///   the command. It may be called several times, so it must have no side effects
     /// @return the new state and events
@@ -59,19 +68,21 @@ public final class TypedAggregates<S, E> {
                         stream, partitionKey, state -> events.encodeAll(decide.apply(state))));
     }
 
-    /// Runs a command on a stream under its [default key][Builder#partitionKey], like
-    /// [#executeWithTimers(String, String, Function)].
+    /// Runs a command that appends events and sets or cancels timers, on a stream under its
+    /// [default partition key][Builder#partitionKey]. Blocks. See [#executeWithTimers(String,
+    /// String, Function)] for the details.
     ///
     /// @return the new state and events
     public TypedResult<S, E> executeWithTimers(String stream, Function<S, Changes<E>> decide) {
         return executeWithTimers(stream, "", decide);
     }
 
-    /// Runs a command that returns timers beside its events. The event of a timer is applied to the
-    /// state like any other, once it has fired. See [Aggregates#executeWithTimers(String, String,
-    /// Function)] for conflicts and repeats.
+    /// Runs a command that appends events to a stream and sets or cancels its timers, in one
+    /// transaction. The event of a timer is applied to the state like any other, once it has fired.
+    /// See [Aggregates#executeWithTimers(String, String, Function)] for conflicts and repeats.
     ///
-    /// @param partitionKey the key that the stream is written with; empty for the default
+    /// @param partitionKey the partition key of the stream; empty for the
+    ///   [default][Builder#partitionKey]
     /// @return the new state and events
     public TypedResult<S, E> executeWithTimers(
             String stream, String partitionKey, Function<S, Changes<E>> decide) {
@@ -85,16 +96,18 @@ public final class TypedAggregates<S, E> {
                 result.aggregate().state(), events.decodeAll(result.events()), result.append());
     }
 
-    /// {@return a view whose events get ids that follow from that of a command} The command can
-    /// then be repeated after an [io.ridgeline.client.IndeterminateException] or a restart, and
-    /// takes effect once. A repeat succeeds with the latest state, even if its decision differs.
+    /// {@return a view of these aggregates that makes one command idempotent} The view shares the
+    /// cache, and derives the ids of new events from the id of the command. The command can then be
+    /// repeated after an [io.ridgeline.client.IndeterminateException] or a restart, and takes
+    /// effect once. A repeat succeeds with the latest state, even if its decision differs. By
+    /// default, commands have no id.
     ///
     /// @param id unique among the commands on a stream, such as a request's `Idempotency-Key`
     public TypedAggregates<S, E> withCommandId(String id) {
         return new TypedAggregates<>(events, aggregates.withCommandId(id));
     }
 
-    /// Forgets all states, so that the next commands read their streams again.
+    /// Removes all states from the cache, so that the next commands read their streams again.
     public void clearCache() {
         aggregates.clearCache();
     }
@@ -114,10 +127,12 @@ public final class TypedAggregates<S, E> {
             this.builder = builder;
         }
 
-        /// Stores [snapshots][Aggregates.Builder#snapshots] of the state as JSON.
+        /// Enables [snapshots][Aggregates.Builder#snapshots]: the state of a long stream is stored
+        /// as JSON from time to time, so that a load reads only the later events. By default, there
+        /// are none.
         ///
-        /// @param state its class, whose name is a part of the format, and must differ between all
-        ///   aggregates of a stream
+        /// @param state the class of the state. Its name is a part of the snapshot format, and must
+        ///   differ between all aggregates of a stream
         /// @param formatVersion raise it whenever the code that builds the state changes. A change
         ///   of the components of the state or of its events is noticed without that
         public Builder<S, E> snapshots(Class<S> state, int formatVersion) {
@@ -143,37 +158,54 @@ public final class TypedAggregates<S, E> {
             return this;
         }
 
-        /// See [Aggregates.Builder#snapshotEvery].
+        /// Sets the number of events between two [snapshots][#snapshots] of a stream. The default
+        /// is 100.
+        ///
+        /// @param count at least 1
         public Builder<S, E> snapshotEvery(int count) {
             builder.snapshotEvery(count);
             return this;
         }
 
-        /// See [Aggregates.Builder#partitionKey].
+        /// Sets the partition key for the calls that name none. The default is the stream's name.
+        /// Streams with the same name but different keys are different streams, so a call with the
+        /// wrong key would find an empty one.
+        ///
+        /// @param keyOfStream returns the key for the name of a stream
         public Builder<S, E> partitionKey(UnaryOperator<String> keyOfStream) {
             builder.partitionKey(keyOfStream);
             return this;
         }
 
-        /// See [Aggregates.Builder#cacheSize].
+        /// Sets the maximum number of states in the cache. The default is 10,000.
+        ///
+        /// @param count 0 to read the whole stream for each command
         public Builder<S, E> cacheSize(int count) {
             builder.cacheSize(count);
             return this;
         }
 
-        /// See [Aggregates.Builder#attemptsMax].
+        /// Sets how many times a command tries to append before it fails with a
+        /// [io.ridgeline.client.VersionConflictException]. The default is 20, with random pauses of
+        /// up to 0.1 s between attempts.
+        ///
+        /// @param count at least 1. An outdated state in the cache takes one attempt
         public Builder<S, E> attemptsMax(int count) {
             builder.attemptsMax(count);
             return this;
         }
 
-        /// See [Aggregates.Builder#allowTrimmed].
+        /// Allows streams whose oldest events are trimmed, and builds their states from the
+        /// remaining events. This suits streams that are trimmed up to an event with their whole
+        /// state. By default, such a stream fails with a
+        /// [io.ridgeline.client.MissingEventsException].
         public Builder<S, E> allowTrimmed() {
             builder.allowTrimmed();
             return this;
         }
 
-        /// See [Aggregates.Builder#refusePlaceholders].
+        /// Makes loads and commands fail with a [io.ridgeline.client.MissingEventsException] if the
+        /// stream has a skipped or erased event. By default, states are built without such events.
         public Builder<S, E> refusePlaceholders() {
             builder.refusePlaceholders();
             return this;

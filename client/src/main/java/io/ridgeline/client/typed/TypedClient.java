@@ -35,14 +35,15 @@ public final class TypedClient {
 
     /// {@return a typed client with the [#defaultMapping]}
     ///
-    /// @throws IllegalStateException without Jackson
+    /// @throws IllegalStateException if Jackson is not on the class path
     public static TypedClient of(RidgelineClient client) {
         return of(client, defaultMapping(), List.of());
     }
 
-    /// {@return a typed client}
+    /// {@return a typed client with the given JSON mapping and event types}
     ///
-    /// @param declared the types that [#events(Class)] uses for their interfaces
+    /// @param declared the event types, with their upcasters and ignored types, that
+    ///   [#events(Class)] uses for their sealed interfaces
     /// @throws IllegalArgumentException if two of them have the same interface
     public static TypedClient of(
             RidgelineClient client,
@@ -71,12 +72,13 @@ public final class TypedClient {
                 "typed events need Jackson; add the dependency tools.jackson.core:jackson-databind, or com.fasterxml.jackson.core:jackson-databind");
     }
 
-    /// {@return the events of a sealed interface, with the types that were declared for it, if any}
-    /// Otherwise, its records are upcast as under the other declared interfaces, and it ignores the
-    /// same types as the interfaces above it.
+    /// {@return an object that appends and reads the records of a sealed interface} It uses the
+    /// [EventTypes] that were declared for the interface. If there are none, its records are upcast
+    /// as under the other declared interfaces, and it ignores the same types as the interfaces
+    /// above it.
     ///
     /// @param <E> the sealed interface
-    /// @throws IllegalArgumentException if [EventTypes#of] refuses it
+    /// @throws IllegalArgumentException if [EventTypes#of] refuses the interface
     @SuppressWarnings("unchecked") // Each is stored under its own interface.
     public <E> TypedEvents<E> events(Class<E> sealed) {
         return events(
@@ -85,14 +87,15 @@ public final class TypedClient {
                         : EventTypes.of(sealed).inheriting(declared.values()));
     }
 
-    /// {@return the events of the [family][EventTypes#familyOf] of a record or a sealed interface}
+    /// {@return an object that appends and reads the records of the [sealed
+    /// hierarchy][EventTypes#familyOf] to which a record or a sealed interface belongs}
     ///
-    /// @throws IllegalArgumentException if it has none
+    /// @throws IllegalArgumentException if the class belongs to no valid sealed hierarchy
     public TypedEvents<?> familyOf(Class<?> event) {
         return events(EventTypes.familyOf(event, this::isDeclared));
     }
 
-    /// {@return its mapping}
+    /// {@return the JSON mapping of this client}
     public JsonMapping mapping() {
         return json;
     }
@@ -102,7 +105,7 @@ public final class TypedClient {
         return declared.containsKey(sealed);
     }
 
-    /// {@return the events of some types}
+    /// {@return an object that appends and reads records with the given event types}
     ///
     /// @param <E> the sealed interface
     public <E> TypedEvents<E> events(EventTypes<E> types) {

@@ -6,9 +6,13 @@ import io.ridgeline.client.Query;
 import java.util.List;
 import java.util.function.Function;
 
-/// [Decisions] whose events are records, with [tags][EventTag] from their components. It has the
-/// same guarantees and exceptions, and also throws [EventMappingException]. Immutable and
+/// Runs commands whose rules span several streams of a partition key, with events that are records.
+/// A command builds a state from the events that match a query, decides, and appends unless the
+/// query has new matches. Events get their [tags][EventTag] from their components. Immutable and
 /// thread-safe.
+///
+/// See [Decisions] for the guarantees and the exceptions. Its methods also throw
+/// [EventMappingException].
 ///
 /// @param <S> the type of the state, which must be immutable
 /// @param <E> the sealed interface of the events
@@ -21,7 +25,8 @@ public final class TypedDecisions<S, E> {
         this.decisions = decisions;
     }
 
-    /// {@return the state after all matches of a query that were appended before the call}
+    /// {@return the state built from all events that match a query} Blocks, and includes all events
+    /// that were appended before the call.
     public S load(Query query) {
         return decisions.load(query);
     }
@@ -41,7 +46,8 @@ public final class TypedDecisions<S, E> {
                 decisions.execute(query, stream, state -> events.encodeAll(decide.apply(state))));
     }
 
-    /// Runs a command that returns timers beside its events. See [Decisions#executeWithTimers] for
+    /// Runs a command that decides on the events that match a query, appends new events to a
+    /// stream, and sets or cancels the timers of that stream. See [Decisions#executeWithTimers] for
     /// tags and repeats.
     ///
     /// @param stream the stream of the new events and of the timers
@@ -58,16 +64,22 @@ public final class TypedDecisions<S, E> {
                 result.state(), events.decodeAll(result.events()), result.append());
     }
 
-    /// {@return a view whose events get ids that follow from that of a command} The command can
-    /// then be repeated after an [io.ridgeline.client.IndeterminateException] or a restart, and
-    /// takes effect once. A repeat succeeds with the latest state, even if its decision differs.
+    /// {@return a copy that makes one command idempotent} The copy derives the ids of new events
+    /// from the id of the command. The command can then be repeated after an
+    /// [io.ridgeline.client.IndeterminateException] or a restart, and takes effect once. A repeat
+    /// succeeds with the latest state, even if its decision differs. By default, commands have no
+    /// id.
     ///
     /// @param id unique among the commands on a stream, such as a request's `Idempotency-Key`
     public TypedDecisions<S, E> withCommandId(String id) {
         return new TypedDecisions<>(events, decisions.withCommandId(id));
     }
 
-    /// {@return a copy with another [limit of attempts][Decisions#withAttemptsMax]}
+    /// {@return a copy that sets how many times a command tries to append before it fails with a
+    /// [io.ridgeline.client.QueryConflictException]} The default is 20, with random pauses of up to
+    /// 0.1 s between attempts.
+    ///
+    /// @param count at least 1
     public TypedDecisions<S, E> withAttemptsMax(int count) {
         return new TypedDecisions<>(events, decisions.withAttemptsMax(count));
     }

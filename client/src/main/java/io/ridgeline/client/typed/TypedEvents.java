@@ -29,12 +29,13 @@ public final class TypedEvents<E> {
         codec = new RecordCodec<>(json, types);
     }
 
-    /// {@return the types, which also build queries}
+    /// {@return the event types of the sealed interface, which can also build queries}
     public EventTypes<E> types() {
         return types;
     }
 
-    /// Starts to build the loop that loads an aggregate, decides, and appends.
+    /// Starts to build a [TypedAggregates], which runs commands on one kind of aggregate: it loads
+    /// the state of a stream, decides, and appends.
     ///
     /// @param <S> the type of the state, which must be immutable
     /// @param initial the state of a stream without events
@@ -45,7 +46,8 @@ public final class TypedEvents<E> {
                 this, json, client.aggregates(initial, new RecordFold<>(codec, evolve)));
     }
 
-    /// {@return the loop that decides by query}
+    /// {@return a runner for commands that decide on the events of a partition key that match a
+    /// query} Each command reads the matches, decides, and appends unless there are new matches.
     ///
     /// @param <S> the type of the state, which must be immutable
     /// @param partitionKey the key of all streams that the decisions read and write
@@ -57,23 +59,27 @@ public final class TypedEvents<E> {
                 this, client.key(partitionKey).decisions(initial, new RecordFold<>(codec, evolve)));
     }
 
-    /// {@return a transaction with some events, which can get conditions before it is sent}
+    /// {@return an unsent transaction that appends the given events to a stream} Add any
+    /// conditions, and then call [Append#send].
     ///
-    /// @throws EventMappingException see [#encode]
+    /// @throws EventMappingException if a record cannot be written as JSON, or would lose data when
+    ///   it is read back
     public Append append(String stream, List<? extends E> events) {
         Append append = client.append(stream);
         events.forEach(event -> append.event(encode(event)));
         return append;
     }
 
-    /// {@return a handler for [io.ridgeline.client.SubscriptionBuilder#start]} For checkpoints,
-    /// implement [EventHandler] yourself, and call [#handle].
+    /// {@return a handler for [io.ridgeline.client.SubscriptionBuilder#start] that decodes events,
+    /// and passes their records to the given handler} For checkpoints, implement [EventHandler]
+    /// yourself, and call [#handle].
     public EventHandler forSubscription(TypedHandler<E, RuntimeException> handler) {
         return recorded -> handle(recorded, handler);
     }
 
-    /// {@return a handler for a subscription with
-    /// [io.ridgeline.client.SubscriptionBuilder#erasureNotices]}
+    /// {@return a subscription handler that passes decoded records to one handler, and erasure
+    /// notices to another} The subscription gets notices only with
+    /// [io.ridgeline.client.SubscriptionBuilder#erasureNotices].
     ///
     /// @param notices gets the notices, in place of [TypedHandler#onErasureNotice]
     public EventHandler forSubscription(
@@ -81,20 +87,24 @@ public final class TypedEvents<E> {
         return forSubscription(new WithNotices<>(handler, notices::onEvent));
     }
 
-    /// {@return a handler for [io.ridgeline.client.Group#start(GroupHandler)]}
+    /// {@return a handler for [io.ridgeline.client.Group#start(GroupHandler)] that decodes events,
+    /// and passes their records to the given handler}
     public GroupHandler forGroup(TypedHandler<E, Exception> handler) {
         return recorded -> handle(recorded, handler);
     }
 
-    /// {@return a handler for a group with [io.ridgeline.client.Group#erasureNotices]}
+    /// {@return a group handler that passes decoded records to one handler, and erasure notices to
+    /// another} The group gets notices only with [io.ridgeline.client.Group#erasureNotices].
     ///
     /// @param notices gets the notices, in place of [TypedHandler#onErasureNotice]
     public GroupHandler forGroup(TypedHandler<E, Exception> handler, GroupHandler notices) {
         return forGroup(new WithNotices<>(handler, notices::onEvent));
     }
 
-    /// Passes an event to a handler as its [cause][Correlation#causedBy], unless [#decode] passes
-    /// over it. The notice of an erasure goes to [TypedHandler#onErasureNotice].
+    /// Decodes an event, and passes its record to a handler. The event is the
+    /// [cause][Correlation#causedBy] of the handler's appends. An erasure notice goes to
+    /// [TypedHandler#onErasureNotice], and other events for which [#decode] returns nothing are
+    /// skipped.
     ///
     /// @param <X> the exception of the handler
     /// @throws X if the handler does
@@ -118,8 +128,8 @@ public final class TypedEvents<E> {
     /// {@return an event with a new id, and the type, schema, tags and JSON of a record} Its
     /// metadata has this thread's [cause and trace context][Correlation].
     ///
-    /// @throws EventMappingException if the record cannot be written, or would lose data on its way
-    ///   back
+    /// @throws EventMappingException if the record cannot be written, or would lose data when it is
+    ///   read back
     public EventData encode(E event) {
         RecordType type = types.typeOf(event);
         EventData encoded =
@@ -130,10 +140,10 @@ public final class TypedEvents<E> {
         return Correlation.addTo(encoded);
     }
 
-    /// {@return the plain events and timers for those of a decision}
+    /// {@return the events and timers of a decision, encoded for an append}
     ///
-    /// @throws EventMappingException see [#encode], or if the event of a timer is not the record
-    ///   that is read from `{}`
+    /// @throws EventMappingException if a record cannot be written as JSON or would lose data, or
+    ///   if the event of a timer is not the record that is read from `{}`
     public EventsAndTimers encodeChanges(Changes<? extends E> changes) {
         return new EventsAndTimers(
                 encodeAll(changes.events()),
@@ -149,7 +159,7 @@ public final class TypedEvents<E> {
     }
 
     /// {@return the record of a stored event} It is empty for an [ignored][EventTypes#ignoring]
-    /// type, and for those of the system, such as the placeholder of an erased event.
+    /// type, and for system events, such as the placeholder of an erased event.
     ///
     /// @throws EventMappingException if its type is unknown, if its JSON does not fit the record,
     ///   or if it has a [newer schema][ReadsUpTo] and lacks a component
@@ -158,7 +168,8 @@ public final class TypedEvents<E> {
         return codec.read(stored);
     }
 
-    /// {@return the records of some events, without those that [#decode] passes over}
+    /// {@return the records of stored events} Events of ignored types and system events are left
+    /// out; see [#decode].
     public List<E> decodeAll(List<RecordedEvent> stored) {
         return stored.stream().flatMap(event -> decode(event).stream()).toList();
     }

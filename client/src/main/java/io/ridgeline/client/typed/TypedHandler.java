@@ -15,10 +15,11 @@ public interface TypedHandler<E, X extends Exception> {
     /// @throws X to end a subscription, or to have a group retry the event
     void onEvent(E event, RecordedEvent recorded) throws X;
 
-    /// Handles the [notice of an erasure][RecordedEvent#isErasureNotice], such as by deleting the
-    /// copies in a read model. Only subscriptions and groups with `erasureNotices()` get any. By
-    /// default, it logs a warning. With lambdas, use [TypedEvents#forGroup(TypedHandler,
-    /// io.ridgeline.client.GroupHandler)] or its counterpart for subscriptions.
+    /// Handles the [notice of an erasure][RecordedEvent#isErasureNotice], for example by deleting
+    /// the copies in a read model. Only subscriptions and groups with `erasureNotices()` get any.
+    /// By default, it logs a warning. With lambdas, use [TypedEvents#forGroup(TypedHandler,
+    /// io.ridgeline.client.GroupHandler)] or [TypedEvents#forSubscription(TypedHandler,
+    /// io.ridgeline.client.EventHandler)].
     ///
     /// @param notice the cause of the handler's appends
     /// @throws X to end a subscription, or to have a group retry the notice

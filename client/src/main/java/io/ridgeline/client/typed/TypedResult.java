@@ -15,13 +15,14 @@ import java.util.Optional;
 /// @param append the result of the append; empty if the command has appended nothing, and knows no
 ///   result of an earlier attempt
 public record TypedResult<S, E>(S state, List<E> events, Optional<AppendResult> append) {
-    /// Copies the list.
+    /// Creates a result with an unmodifiable copy of the list.
     public TypedResult {
         events = List.copyOf(events);
     }
 
-    /// {@return the position for [io.ridgeline.client.Group#await]} Without an append, it is
-    /// [Position#START], which waits for all earlier events.
+    /// {@return the position of the command's append, for [io.ridgeline.client.Group#await]}
+    /// Without an append, it is [Position#START], which makes the caller wait for all earlier
+    /// events.
     public Position position() {
         return append.map(AppendResult::position).orElse(Position.START);
     }

@@ -9,7 +9,8 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// A [TimerChange] whose event is a record. A decision returns it in its [Changes].
+/// A change that sets or cancels a timer whose event is a record. A decision returns it in its
+/// [Changes]. See [TimerChange] for names and guarantees.
 ///
 /// A timer stores no data, so its event must equal the record that is read from `{}`, like one
 /// without components. A command that sets any other fails with an [EventMappingException].
@@ -33,7 +34,8 @@ public final class TypedTimer<E> {
         this.delay = delay;
     }
 
-    /// {@return a timer that is due at a time, like [TimerChange#at]}
+    /// {@return a change that sets a timer which is due at the given time} See [TimerChange#at] for
+    /// the range of the time.
     ///
     /// @param <E> the sealed interface of the events
     public static <E> TypedTimer<E> at(String name, Instant dueAt, E event) {
@@ -44,7 +46,8 @@ public final class TypedTimer<E> {
                 Duration.ZERO);
     }
 
-    /// {@return a timer that is due some time after its command, like [TimerChange#after]}
+    /// {@return a change that sets a timer which is due the given delay after its command} See
+    /// [TimerChange#after] for the range of the delay.
     ///
     /// @param <E> the sealed interface of the events
     public static <E> TypedTimer<E> after(String name, Duration delay, E event) {
@@ -55,7 +58,7 @@ public final class TypedTimer<E> {
                 delay);
     }
 
-    /// {@return the cancellation of a timer, which also succeeds if there is none}
+    /// {@return a change that cancels a timer} Its command also succeeds if there is no such timer.
     ///
     /// @param <E> the sealed interface of the events
     public static <E> TypedTimer<E> cancel(String name) {
@@ -69,12 +72,12 @@ public final class TypedTimer<E> {
         return new TypedTimer<>(change.withTag(key, value), event, dueAt, delay);
     }
 
-    /// {@return the name among the timers of the stream}
+    /// {@return the name of the timer, which is unique within its stream}
     public String name() {
         return change.name();
     }
 
-    /// {@return the event; empty for a cancellation}
+    /// {@return the event that the timer appends; empty for a cancellation}
     public Optional<E> event() {
         return Optional.ofNullable(event);
     }
@@ -84,8 +87,8 @@ public final class TypedTimer<E> {
         return change.tags();
     }
 
-    /// {@return the time at which the timer is due if it is set at some time; empty for a
-    /// cancellation}
+    /// {@return the time at which the timer would be due if it were set at the given time; empty
+    /// for a cancellation}
     public Optional<Instant> dueIfSetAt(Instant now) {
         return event().map(unused -> dueAt == null ? now.plus(delay) : dueAt);
     }

@@ -1,4 +1,4 @@
-/// Events as the records of a sealed interface, stored as JSON through Jackson. Start at
+/// Typed events: the records of a sealed interface, stored as JSON through Jackson. Start at
 /// [TypedClient].
 @NullMarked
 package io.ridgeline.client.typed;
