@@ -38,7 +38,8 @@ public final class ConnectionSecurity {
     ///
     /// @param tls whether to encrypt connections
     /// @param authority the certificates that servers are verified with; null for `trusted`
-    /// @param trusted the same without a file; empty for those of the JVM
+    /// @param trusted the certificates that servers are verified with if `authority` is null; empty
+    ///   for those of the JVM
     /// @param certificate the client's own certificate; null without one
     /// @param key its private key
     /// @param token returns the token for each call; null without one

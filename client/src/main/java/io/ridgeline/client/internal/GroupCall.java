@@ -101,7 +101,7 @@ public final class GroupCall {
         isOpen = false;
     }
 
-    /// Does the same, and waits a moment until the node has them.
+    /// Leaves the group after the answers so far, and waits a moment until the node has them.
     void leave() throws InterruptedException {
         halfClose();
         try {

@@ -140,7 +140,8 @@ public final class Nodes {
         return any(0, nowNanos);
     }
 
-    /// Does the same for a request with a number of failed attempts.
+    /// {@return a usable node for a request with a number of failed attempts; null if all nodes are
+    /// backing off}
     @Nullable Node any(int failures, long nowNanos) {
         if (failures >= FAILURES_BEFORE_LAST_RESORT && nodes.stream().anyMatch(Node::isShunned)) {
             // Other requests keep moving the preference past the shunned nodes.

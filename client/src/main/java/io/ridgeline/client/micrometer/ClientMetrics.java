@@ -20,8 +20,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// The metrics of a client. The starter for Spring Boot and the extension for Quarkus bind them by
-/// themselves.
+/// Publishes the metrics of a client to Micrometer. The starter for Spring Boot and the extension
+/// for Quarkus bind them automatically.
 ///
 /// ```java
 /// new ClientMetrics(client).bindTo(registry);
@@ -41,6 +41,8 @@ public final class ClientMetrics implements MeterBinder {
 
     private final RidgelineClient client;
 
+    /// Creates the metrics of a client. They are recorded once they are bound to a registry.
+    ///
     /// @param client the client to measure
     public ClientMetrics(RidgelineClient client) {
         this.client = client;

@@ -1,4 +1,5 @@
-/// The metrics of a client in Micrometer, which the application must bring.
+/// Publishes the metrics of a client to Micrometer. The application must have Micrometer as a
+/// dependency.
 @NullMarked
 package io.ridgeline.client.micrometer;
 

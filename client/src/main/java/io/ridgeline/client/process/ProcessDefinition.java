@@ -13,9 +13,10 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// The rules of a process: which events reach which instance, what it decides, and what follows
-/// from its events. A [ProcessRunner] runs it, and [io.ridgeline.client.testing.ProcessFixture]
-/// tests it without a server. Immutable and thread-safe.
+/// The definition of a process manager: how events are routed to its instances, how an instance
+/// decides on them, and which handlers act on its events. A [ProcessRunner] runs it, and
+/// [io.ridgeline.client.testing.ProcessFixture] tests it without a server. Immutable and
+/// thread-safe.
 ///
 /// ```java
 /// ProcessDefinition.builder("checkout", CheckoutEvent.class, Checkout.NEW)
@@ -60,7 +61,7 @@ public final class ProcessDefinition<S extends ProcessState<S, E>, E> {
         handlers = List.copyOf(builder.handlers);
     }
 
-    /// {@return a builder}
+    /// {@return a builder for the definition of a process}
     ///
     /// @param <S> the type of an instance's state
     /// @param <E> the sealed interface of its own events
@@ -78,17 +79,18 @@ public final class ProcessDefinition<S extends ProcessState<S, E>, E> {
         return new Builder<>(name, EventTypes.of(events).root(), initial);
     }
 
-    /// {@return the name}
+    /// {@return the name of the process}
     public String name() {
         return name;
     }
 
-    /// {@return the state before the first input}
+    /// {@return the state of an instance before its first input}
     public S initial() {
         return initial;
     }
 
-    /// {@return the decision on an input, or on the event of a timer} It stores nothing.
+    /// {@return the events and timers that the process decides on for an input, or for the event of
+    /// a timer} It stores nothing.
     ///
     /// @throws IllegalArgumentException if the process takes no such input, or if the decision sets
     ///   a timer whose event it does not take
@@ -159,10 +161,11 @@ public final class ProcessDefinition<S extends ProcessState<S, E>, E> {
             this.initial = initial;
         }
 
-        /// Takes inputs from the streams with this prefix. Several prefixes are alternatives, and
-        /// without any, inputs come from all streams. They cannot change once the process has run.
+        /// Takes inputs from the streams with this prefix. With several prefixes, a stream must
+        /// match one of them. By default, inputs come from all streams. The prefixes cannot change
+        /// once the process has run.
         ///
-        /// @throws IllegalArgumentException if it is empty
+        /// @throws IllegalArgumentException if the prefix is empty
         public Builder<S, E> streamPrefix(String prefix) {
             if (prefix.isEmpty()) {
                 throw new IllegalArgumentException(
@@ -172,14 +175,16 @@ public final class ProcessDefinition<S extends ProcessState<S, E>, E> {
             return this;
         }
 
-        /// Takes events of other streams as inputs. The first input with a key starts its instance.
+        /// Adds a decision for a type of input, which is an event of another stream. The first
+        /// input with a key starts the instance for that key.
         ///
         /// @param <I> a record of a sealed interface, or a sealed interface for all of its records
         /// @param keyOf returns the key of the instance, or null to pass over the event. Keys
         ///   become the names of streams, so keep personal data out of them. If it throws, or if
         ///   the event cannot be read, routing stops for all instances, so prefer
         ///   [#onInputByStream]
-        /// @throws IllegalArgumentException if the class is neither, or already has a decision
+        /// @throws IllegalArgumentException if the class is neither a sealed interface nor a record
+        ///   of one, or already has a decision
         public <I> Builder<S, E> onInput(
                 Class<I> type,
                 BiFunction<I, RecordedEvent, @Nullable String> keyOf,
@@ -190,14 +195,17 @@ public final class ProcessDefinition<S extends ProcessState<S, E>, E> {
                     decide);
         }
 
-        /// Like [#onInput], for inputs whose key is in the name of their stream. They are routed
-        /// without being read, so one that cannot be read parks only its own instance.
+        /// Adds a decision for a type of input whose instance key is part of its stream's name. The
+        /// first input with a key starts the instance for that key. Unlike with [#onInput], these
+        /// inputs are routed without being decoded, so one that cannot be decoded parks only its
+        /// own instance.
         ///
         /// @param <I> a record of a sealed interface, or a sealed interface for all of its records
         /// @param keyAfter the prefix that precedes the key. With `order-`, the stream `order-7`
         ///   has the key `7`. Events of other streams are passed over. It does not replace
         ///   [#streamPrefix]
-        /// @throws IllegalArgumentException if the class is neither, or already has a decision
+        /// @throws IllegalArgumentException if the class is neither a sealed interface nor a record
+        ///   of one, or already has a decision
         public <I> Builder<S, E> onInputByStream(
                 Class<I> type, String keyAfter, BiFunction<S, I, Changes<E>> decide) {
             return add(
@@ -209,8 +217,8 @@ public final class ProcessDefinition<S extends ProcessState<S, E>, E> {
                     decide);
         }
 
-        /// Takes the events of the instance's own timers as inputs. One is ignored if a decision
-        /// has cancelled or replaced its timer since it fired.
+        /// Adds a decision for the events of the instance's own timers. Such an event is ignored if
+        /// a decision has cancelled or replaced its timer since it fired.
         ///
         /// @param <T> a record or a sealed interface among the process's events
         /// @throws IllegalArgumentException if the class already has a decision
@@ -246,8 +254,9 @@ public final class ProcessDefinition<S extends ProcessState<S, E>, E> {
             return this;
         }
 
-        /// Handles events that the decisions have returned, once they are stored. The handlers of
-        /// one event run in the order of these calls, and all are repeated if one fails.
+        /// Adds a handler for events that the decisions have returned, once they are stored. The
+        /// handlers of one event run in the order of these calls, and all are repeated if one
+        /// fails.
         ///
         /// @param <T> a record or a sealed interface among the process's events
         public <T extends E> Builder<S, E> onEvent(Class<T> type, ProcessHandler<T> handler) {

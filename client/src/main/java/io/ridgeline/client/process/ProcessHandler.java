@@ -13,6 +13,7 @@ public interface ProcessHandler<E> {
     /// @param key the key of the instance
     /// @param recorded the stored event. Its id is the same in each attempt, so use it as the id of
     ///   a command, or as an idempotency key
-    /// @throws Exception to have the event retried, and then its instance's handlers parked
+    /// @throws Exception to have the event retried. Once the attempts are used up, the later events
+    ///   of the instance wait until an operator retries or skips it
     void onEvent(E event, String key, RecordedEvent recorded) throws Exception;
 }

@@ -65,7 +65,7 @@ public final class ProcessRunner<S extends ProcessState<S, E>, E> implements Aut
         decider = new Decider<>(client, process, events, inputs, builder.allowsTrimmed);
     }
 
-    /// {@return a builder}
+    /// {@return a builder for a runner of the given process}
     ///
     /// @param <S> the type of an instance's state
     /// @param <E> the sealed interface of its own events
@@ -74,12 +74,13 @@ public final class ProcessRunner<S extends ProcessState<S, E>, E> implements Aut
         return new Builder<>(client, process);
     }
 
-    /// Joins the groups, and creates them if the process is new. Blocks like [Group#start]. It does
-    /// nothing if the runner has started, and starts it again after [#close].
+    /// Starts the process: joins its consumer groups, and creates them if the process is new.
+    /// Blocks for the first attempt to join each group; see [Group#start]. It does nothing if the
+    /// runner is running, and can be called again after [#close].
     ///
-    /// @return this
-    /// @throws io.ridgeline.client.RidgelineException if a group refuses it, as after a change of
-    ///   the prefixes. It has then left the others again
+    /// @return this runner
+    /// @throws io.ridgeline.client.RidgelineException if a group refuses the runner, as after a
+    ///   change of the stream prefixes. The runner has then left the other groups again
     public synchronized ProcessRunner<S, E> start() {
         if (retries != null) {
             return this;
@@ -156,8 +157,8 @@ public final class ProcessRunner<S extends ProcessState<S, E>, E> implements Aut
         return attempts == 0 ? group : group.attempts(attempts);
     }
 
-    /// {@return the state of an instance after the inputs that it has decided on so far} It is the
-    /// initial one for an unknown key. Blocks, and works without a start.
+    /// {@return the state of an instance after the inputs that it has decided on so far} For an
+    /// unknown key, it is the initial state. Blocks, and works even if the runner is not started.
     ///
     /// @throws io.ridgeline.client.MissingEventsException if its stream is trimmed or deleted
     public S load(String key) {
@@ -205,20 +206,22 @@ public final class ProcessRunner<S extends ProcessState<S, E>, E> implements Aut
             this.process = process;
         }
 
-        /// Sets the mapping and the upcasters. By default, they are those of [TypedClient#of].
+        /// Sets the typed client whose JSON mapping and upcasters the process uses. The default is
+        /// that of [TypedClient#of].
         public Builder<S, E> typed(TypedClient mapping) {
             typed = mapping;
             return this;
         }
 
-        /// Sets the place of the first input, if the process is new. By default, it is the end of
-        /// the log, so that old events cause no commands.
+        /// Sets where a new process begins to read its inputs. The default is the end of the log,
+        /// so that old events cause no commands.
         public Builder<S, E> from(GroupStart start) {
             from = start;
             return this;
         }
 
-        /// Sets the number of threads for decisions, and that for handlers.
+        /// Sets the number of threads that run decisions. Handlers get the same number of threads
+        /// of their own.
         ///
         /// @param threads 1 to 256, or the start fails; by default 4
         public Builder<S, E> concurrency(int threads) {
@@ -228,14 +231,15 @@ public final class ProcessRunner<S extends ProcessState<S, E>, E> implements Aut
 
         /// Sets the number of failures after which an input or an event is parked.
         ///
-        /// @param count as in [Group#attempts], or the start fails; 0 keeps the groups' setting
+        /// @param count 1 to 1,000,000, or the start fails. The default of 0 keeps the groups'
+        ///   setting, which is 8 for new groups
         public Builder<S, E> attempts(int count) {
             attempts = count;
             return this;
         }
 
-        /// Passes over an input that is trimmed between its routing and its decision. Otherwise its
-        /// instance is parked.
+        /// Skips an input that is trimmed between its routing and its decision. By default, such an
+        /// input parks its instance.
         public Builder<S, E> allowTrimmed() {
             allowsTrimmed = true;
             return this;

@@ -1,5 +1,5 @@
-/// Processes: aggregates whose commands are the events of other streams, and their own timers.
-/// Start at [ProcessDefinition].
+/// Process managers: aggregates that decide on the events of other streams, and on their own
+/// timers. Start at [ProcessDefinition].
 @NullMarked
 package io.ridgeline.client.process;
 

@@ -6,16 +6,17 @@ import io.ridgeline.client.RecordedEvent;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The notice that events of a stream were erased. It follows these events, also in a rebuild,
-/// whose handlers have never seen them. A stream can get several notices for one erasure.
+/// A notice that tells a projection that events of a stream were erased. It arrives after these
+/// events, even in a rebuild, where the handlers have never seen them. A stream can get several
+/// notices for one erasure.
 public final class Erased {
     private final RecordedEvent notice;
     private final List<Versions> versions = new ArrayList<>();
 
     /// Consecutive versions of a stream.
     ///
-    /// @param first inclusive
-    /// @param last inclusive
+    /// @param first the first version, inclusive
+    /// @param last the last version, inclusive
     public record Versions(long first, long last) {}
 
     Erased(RecordedEvent notice) {
@@ -36,7 +37,7 @@ public final class Erased {
         return StreamId.of(notice).stream();
     }
 
-    /// {@return the partition key of that stream}
+    /// {@return the partition key of the stream whose events were erased}
     public String partitionKey() {
         return notice.partitionKey();
     }
@@ -46,7 +47,7 @@ public final class Erased {
         return List.copyOf(versions);
     }
 
-    /// {@return whether it names a version of the stream}
+    /// {@return whether the given version of the stream is among the erased ones}
     public boolean contains(long version) {
         return versions.stream()
                 .anyMatch(range -> range.first() <= version && version <= range.last());

@@ -35,7 +35,7 @@ public final class Fold<S> extends ReadModel {
 
     /// {@return the state of a stream; empty if it has none}
     ///
-    /// @param partitionKey the key that it is written with; empty for its name
+    /// @param partitionKey the partition key of the stream; empty if it is the stream's name
     public Optional<S> get(String stream, String partitionKey) {
         StreamId id = new StreamId(stream, partitionKey.isEmpty() ? stream : partitionKey);
         return read(sql -> handler.find(id, sql));

@@ -35,8 +35,8 @@ final class PositionTables {
         BUILDING,
         /// Its version was not running for a while.
         BEHIND,
-        /// The same after [#LIVE_PARKED]. It catches up without its parked streams, since one bad
-        /// event must not keep a restarted application from serving.
+        /// Its version was not running for a while, after [#LIVE_PARKED]. It catches up without its
+        /// parked streams, since one bad event must not keep a restarted application from serving.
         BEHIND_PARKED,
         /// It has caught up.
         LIVE,

@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Describes one version of a projection. Not thread-safe.
+/// Builds one version of a projection. Not thread-safe.
 ///
 /// Handlers run in the transaction that stores their position. They may be called again for an
 /// event whose transaction was rolled back, and each version calls them anew, so they must change
@@ -21,23 +21,25 @@ public final class ProjectionBuilder {
     private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9-]{0,39}");
     private static final int VERSION_MAX = 999_999_999;
 
-    /// Handles the events of one record, or of a sealed interface.
+    /// Handles the events of one record class, or of a sealed interface, for a projection.
     ///
-    /// @param <E> that type
+    /// @param <E> the record or sealed interface
     @FunctionalInterface
     public interface TypedHandler<E> {
-        /// Changes the tables.
+        /// Applies a decoded event to the projection's tables, in the transaction that stores its
+        /// position.
         void on(E event, RecordedEvent recorded, Tables sql) throws Exception;
     }
 
-    /// Handles events as they are stored.
+    /// Handles the events of a projection as they are stored, without decoding them.
     @FunctionalInterface
     public interface Handler {
-        /// Changes the tables.
+        /// Applies an event to the projection's tables, in the transaction that stores its
+        /// position.
         void on(RecordedEvent event, Tables sql) throws Exception;
     }
 
-    /// Handles the notices of erasures.
+    /// Handles the erasure notices of a projection.
     @FunctionalInterface
     public interface ErasureHandler {
         /// Removes everything from the tables that has come from the erased events.
@@ -78,13 +80,15 @@ public final class ProjectionBuilder {
         typed = () -> TypedClient.of(client);
     }
 
-    /// Selects streams with this prefix. Several prefixes are alternatives.
+    /// Limits the projection to the streams whose names begin with a prefix. With several prefixes,
+    /// a stream must match one of them. By default, it gets all streams.
     public ProjectionBuilder streamPrefix(String prefix) {
         streamPrefixes.add(prefix);
         return this;
     }
 
-    /// Selects events of this type. Several types are alternatives.
+    /// Limits the projection to the events of a type. With several types, an event must have one of
+    /// them. By default, it gets all types.
     public ProjectionBuilder type(String type) {
         types.add(type);
         return this;
@@ -98,43 +102,47 @@ public final class ProjectionBuilder {
         return this;
     }
 
-    /// Lets a rebuild go on although events of its streams are trimmed.
+    /// Lets a rebuild continue although events of its streams are trimmed. By default, it stops at
+    /// the first trimmed event.
     public ProjectionBuilder allowTrimmed() {
         allowsTrimmed = true;
         return this;
     }
 
-    /// Adds a script that creates tables, with names that have no schema. It runs once for each
-    /// version.
+    /// Adds an SQL script from the class path that creates the projection's tables. It must name
+    /// them without a schema, and runs once for each version.
     ///
-    /// @param resource its name on the class path
-    /// @throws IllegalArgumentException if it is missing, or not in UTF-8
+    /// @param resource the name of the script on the class path
+    /// @throws IllegalArgumentException if the script is missing, or is neither in UTF-8 nor in
+    ///   UTF-16 with a byte order mark
     public ProjectionBuilder tables(String resource) {
         ClassLoader loader = Thread.currentThread().getContextClassLoader();
         return tablesSql(
                 SqlScript.load(loader == null ? getClass().getClassLoader() : loader, resource));
     }
 
-    /// Like [#tables], with the text of the script.
+    /// Adds the text of an SQL script that creates the projection's tables. It must name them
+    /// without a schema, and runs once for each version.
     public ProjectionBuilder tablesSql(String script) {
         scripts.add(script);
         return this;
     }
 
-    /// Reads events with the application's mapping and types. By default, it uses
-    /// [TypedClient#of(RidgelineClient)].
+    /// Sets the typed client whose JSON mapping and event types decode the events. The default is
+    /// that of [TypedClient#of(RidgelineClient)].
     ///
-    /// @param source is called only if the projection has typed events
+    /// @param source supplies the typed client; it is called only if the projection has typed
+    ///   events
     public ProjectionBuilder typed(Supplier<TypedClient> source) {
         typed = source;
         return this;
     }
 
-    /// Adds a handler for a record, or for a sealed interface. The other records of its family are
-    /// passed over. An event of an unknown type fails, unless it is
+    /// Adds a handler for a record, or for a sealed interface. Records of the same sealed hierarchy
+    /// that have no handler are skipped. An event of an unknown type fails, unless it is
     /// [ignored][io.ridgeline.client.typed.EventTypes#ignoring], or there is an [#onEvent].
     ///
-    /// @param <E> that type
+    /// @param <E> the record or sealed interface
     public <E> ProjectionBuilder on(Class<E> type, TypedHandler<? super E> handler) {
         routes.add(new EventRouter.Route<>(type, handler));
         return this;
@@ -152,13 +160,14 @@ public final class ProjectionBuilder {
         return this;
     }
 
-    /// Says that the tables keep nothing that an erasure must remove.
+    /// Declares that the tables keep nothing that an erasure must remove, so that the projection
+    /// needs no [#onErased] handler.
     public ProjectionBuilder ignoreErasures() {
         ignoresErasures = true;
         return this;
     }
 
-    /// Limits the time for which queries and [ReadModel#after] wait.
+    /// Sets how long queries and [ReadModel#after] wait for the projection.
     ///
     /// @param limit by default 10 seconds
     public ProjectionBuilder timeout(Duration limit) {
@@ -166,8 +175,8 @@ public final class ProjectionBuilder {
         return this;
     }
 
-    /// Sets the pause between two statements after which the database ends a handler's transaction.
-    /// A frozen instance holds up the others for that long. H2 has no such limit.
+    /// Sets how long a handler's transaction may be idle between two statements before the database
+    /// ends it. A frozen instance holds up the others for that long. H2 has no such limit.
     ///
     /// @param limit 1 second to 1 day; by default 10 seconds
     public ProjectionBuilder idleTimeout(Duration limit) {
@@ -181,7 +190,8 @@ public final class ProjectionBuilder {
 
     /// {@return the model, which is not started yet}
     ///
-    /// @throws IllegalArgumentException if it lacks tables, handlers, or a word on erasures
+    /// @throws IllegalArgumentException if the projection has no tables or no event handler, or
+    ///   unless it has exactly one of [#onErased] and [#ignoreErasures]
     public ReadModel build() {
         require(!routes.isEmpty() || !untyped.isEmpty(), "has no handler of events");
         require(
@@ -205,7 +215,8 @@ public final class ProjectionBuilder {
                         new EventRouter(typed, routes, untyped, erasures)));
     }
 
-    /// {@return a model with one state for each stream, which is not started yet}
+    /// {@return a read model that folds the events of each stream into one state, and is not
+    /// started yet}
     ///
     /// @param <S> the type of the state, which must equal the copy that its JSON gives back
     /// @param <E> the sealed interface of the events

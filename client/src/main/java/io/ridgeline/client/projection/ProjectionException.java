@@ -3,8 +3,8 @@ package io.ridgeline.client.projection;
 import io.ridgeline.client.ErrorCode;
 import org.jspecify.annotations.Nullable;
 
-/// A projection cannot do what was asked of it. The message names the projection, its version, and
-/// the next step.
+/// An operation on a projection has failed. The message names the projection, its version, and the
+/// next step.
 public final class ProjectionException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
@@ -24,15 +24,16 @@ public final class ProjectionException extends RuntimeException {
         return new ProjectionException(ErrorCode.CANCELLED, "interrupted while waiting");
     }
 
-    /// Returns the reason. Besides the errors of its group, these occur:
+    /// Returns the reason for the failure. Besides the error codes of the projection's consumer
+    /// group, these occur:
     ///
     /// | code | meaning |
     /// | --- | --- |
-    /// | `HISTORY_MISMATCH` | its tables contain events that the cluster has lost |
+    /// | `HISTORY_MISMATCH` | the projection's tables contain events that the cluster has lost |
     /// | `COMMAND_REFUSED` | a rebuild would lack trimmed events, or a version cannot be retired |
-    /// | `GROUP_BLOCKED` | it is stopped, paused or not running, or the stream is parked |
-    /// | `TIMEOUT` | it has not got there in time |
-    /// | `UNAVAILABLE` | its database is down |
+    /// | `GROUP_BLOCKED` | the group is stopped, paused or not running, or the stream is parked |
+    /// | `TIMEOUT` | the wait has timed out |
+    /// | `UNAVAILABLE` | the projection's database is down |
     /// | `INVALID_REQUEST` | the database has refused a statement |
     ///
     /// @return the code

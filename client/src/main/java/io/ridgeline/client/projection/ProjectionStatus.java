@@ -8,17 +8,21 @@ import org.jspecify.annotations.Nullable;
 
 /// The state of a projection in one instance of an application.
 public final class ProjectionStatus {
-    /// What the instance is doing.
+    /// The state of a projection in one instance of an application: catching up, running, waiting
+    /// for its database, or stopped.
     ///
     /// This type may grow in later releases.
     public enum State {
-        /// It has not started, or has not caught up.
+        /// The projection has not started, or has not caught up.
         CATCHING_UP,
-        /// It has caught up. Its group may still have parked a stream, or have stopped at one.
+        /// The projection has caught up. Its group may still have parked a stream, or have stopped
+        /// at one.
         RUNNING,
-        /// Its database does not work. It continues by itself.
+        /// The projection's database is unavailable. The projection continues by itself once it is
+        /// back.
         WAITING_FOR_DATABASE,
-        /// It needs an operator.
+        /// The projection has stopped and needs an operator, or it is closed.
+        /// [ProjectionStatus#problem()] has the reason.
         STOPPED
     }
 
@@ -38,28 +42,29 @@ public final class ProjectionStatus {
         this.warnings = List.copyOf(warnings);
     }
 
-    /// {@return its state}
+    /// {@return the state of the projection in this instance}
     public State state() {
         return state;
     }
 
-    /// {@return whether its tables have caught up, so that the instance may serve queries} An
-    /// outage of the database does not change that, but a restore of it does.
+    /// {@return whether the projection's tables have caught up, so that the instance may serve
+    /// queries} An outage of the database does not change that, but a restore of it does.
     public boolean isReady() {
         return isReady;
     }
 
-    /// {@return the reason why it waits or has stopped}
+    /// {@return the reason why the projection waits or has stopped; empty if there is no problem}
     public Optional<ProjectionException> problem() {
         return Optional.ofNullable(problem);
     }
 
-    /// {@return facts that an operator should know, such as a version that was forgotten}
+    /// {@return warnings for operators, such as about another version that is neither running nor
+    /// retired}
     public List<String> warnings() {
         return warnings;
     }
 
-    /// {@return the state with its problem and warnings, for people}
+    /// {@return a human-readable description of the state, with its problem and warnings}
     @Override
     public String toString() {
         List<String> parts = new ArrayList<>();

@@ -32,7 +32,7 @@ public final class ProjectionVersion {
         this.group = group;
     }
 
-    /// {@return the version that a group belongs to; empty for another kind of group}
+    /// {@return the projection version that a group belongs to; empty for another kind of group}
     public static Optional<ProjectionVersion> of(GroupStatus group) {
         Matcher parts = GROUP.matcher(group.name());
         return parts.matches() && parts.group(1).equals(group.labels().get(LABEL))
@@ -60,12 +60,13 @@ public final class ProjectionVersion {
         return version;
     }
 
-    /// {@return its group, with the lag and the time to catch up}
+    /// {@return the status of this version's consumer group, with the lag and the time to catch up}
     public GroupStatus group() {
         return group;
     }
 
-    /// {@return whether any instance of it is in the group} One that waits for its database is not.
+    /// {@return whether any instance of this version is a member of its consumer group} An instance
+    /// that waits for its database is not a member.
     public boolean isRunning() {
         return group.memberCount() > 0;
     }

@@ -10,8 +10,8 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 
-/// The commands for all projections of a cluster, whichever application runs them. They need no
-/// access to the projections' databases. Thread-safe.
+/// Lists and retires the projections of a cluster, whichever application runs them, and waits for
+/// them to handle erasures. It needs no access to the projections' databases. Thread-safe.
 ///
 /// Methods block, and throw [ProjectionException] or [RidgelineException]. A user who is limited to
 /// some streams sees only the projections within these.
@@ -22,12 +22,12 @@ public final class Projections {
         this.client = client;
     }
 
-    /// {@return the commands for the cluster of a client}
+    /// {@return the commands for the projections in a client's cluster}
     public static Projections of(RidgelineClient client) {
         return new Projections(client);
     }
 
-    /// {@return all versions that are not retired, sorted by name and version}
+    /// {@return all versions of projections that are not retired, sorted by name and version}
     public List<ProjectionVersion> list() {
         return client.groups().list().stream()
                 .flatMap(group -> ProjectionVersion.of(group).stream())
@@ -37,9 +37,11 @@ public final class Projections {
                 .toList();
     }
 
-    /// {@return one version}
+    /// {@return one version of a projection}
     ///
-    /// @throws RidgelineException with [ErrorCode#NOT_FOUND] if it has no group
+    /// @throws RidgelineException with [ErrorCode#NOT_FOUND] if the version has no consumer group
+    /// @throws ProjectionException with [ErrorCode#NOT_FOUND] if the group of that name belongs to
+    ///   no projection
     public ProjectionVersion get(String name, int version) {
         String group = ProjectionVersion.groupOf(name, version);
         return ProjectionVersion.of(client.groups().status(group))
@@ -49,8 +51,8 @@ public final class Projections {
                                 "group " + group + " belongs to no projection"));
     }
 
-    /// Ends a version for good. A running instance of another version drops its tables, and then
-    /// its group is deleted. Needs the role `operator`. After an error, repeat it.
+    /// Retires a version of a projection for good. A running instance of another version drops its
+    /// tables, and then its group is deleted. Needs the role `operator`. After an error, repeat it.
     ///
     /// @throws ProjectionException with [ErrorCode#COMMAND_REFUSED] if the version is running, or
     ///   if no other one is; with [ErrorCode#TIMEOUT] if the tables are not dropped in time. Its
@@ -82,15 +84,20 @@ public final class Projections {
         client.groups().delete(old.group().name(), false);
     }
 
-    /// Like [#retire], but deletes only the group. Drop the version's schema yourself, since no
-    /// erasure reaches it from now on.
+    /// Retires a version of a projection for good by deleting its consumer group, and leaves its
+    /// tables in place. Drop the version's schema yourself, since no later erasure reaches it.
+    /// Needs the role `operator`.
+    ///
+    /// @throws ProjectionException with [ErrorCode#COMMAND_REFUSED] if the version is running
     public void retireKeepingTables(String name, int version) {
         client.groups().delete(notRunning(name, version).group().name(), false);
     }
 
-    /// {@return a version that can be retired now} Changes nothing.
+    /// Checks that a version of a projection can be retired, without changing anything.
     ///
-    /// @throws ProjectionException with [ErrorCode#COMMAND_REFUSED] if it cannot
+    /// @return the version
+    /// @throws ProjectionException with [ErrorCode#COMMAND_REFUSED] if the version is running, or
+    ///   if its tables are to be dropped and no other version is running
     public ProjectionVersion checkRetirement(String name, int version, boolean keepsTables) {
         ProjectionVersion old = notRunning(name, version);
         if (!keepsTables
@@ -115,8 +122,9 @@ public final class Projections {
         return found;
     }
 
-    /// Waits until every version has handled the notices of all erasures that have returned, except
-    /// for versions that [ignore them][ProjectionBuilder#ignoreErasures].
+    /// Waits until every version of every projection has handled the notices of all erasures that
+    /// were acknowledged before the call, except for versions that [ignore
+    /// them][ProjectionBuilder#ignoreErasures].
     ///
     /// @return the versions that it has waited for
     /// @throws ProjectionException naming the version: with [ErrorCode#GROUP_BLOCKED] at once if it

@@ -45,12 +45,13 @@ public sealed class ReadModel implements AutoCloseable permits Fold {
     /// Null before the first start.
     private volatile @Nullable Supervisor supervisor;
 
-    /// Reads the tables.
+    /// A function that reads the tables of a projection in one transaction.
     ///
     /// @param <T> the result
     @FunctionalInterface
     public interface Reader<T extends @Nullable Object> {
-        /// {@return the result} It may be called again if the database fails.
+        /// {@return the result of reading the tables} This method may be called again if the
+        /// database fails.
         T read(Tables sql) throws SQLException;
     }
 
@@ -64,13 +65,17 @@ public sealed class ReadModel implements AutoCloseable permits Fold {
     ///
     /// @param name 1 to 40 characters a-z, 0-9 and `-`, beginning with a letter
     /// @param version from 1. Raise it whenever the tables, the handlers or the events change
-    /// @throws IllegalArgumentException if either is invalid
+    /// @throws IllegalArgumentException if the name or the version is invalid
     public static ProjectionBuilder builder(
             RidgelineClient client, DataSource pool, String name, int version) {
         return builder(client, Transactions.of(pool), name, version);
     }
 
-    /// {@return the same, for a projection that runs in the transactions of a framework}
+    /// {@return a builder for a projection that runs in the transactions of a framework}
+    ///
+    /// @param name 1 to 40 characters a-z, 0-9 and `-`, beginning with a letter
+    /// @param version from 1. Raise it whenever the tables, the handlers or the events change
+    /// @throws IllegalArgumentException if the name or the version is invalid
     public static ProjectionBuilder builder(
             RidgelineClient client, Transactions transactions, String name, int version) {
         return new ProjectionBuilder(client, transactions, name, version);
@@ -84,12 +89,14 @@ public sealed class ReadModel implements AutoCloseable permits Fold {
                 .toList();
     }
 
-    /// Creates the tables and the group if they are missing, and joins it. Blocks for the first
-    /// attempt; while the database or the cluster is down, it keeps trying on a daemon thread. It
-    /// does nothing if the model runs, and can follow [#close].
+    /// Starts the projection: creates its tables and its consumer group if they are missing, and
+    /// joins the group. Blocks for the first attempt; while the database or the cluster is down, it
+    /// keeps trying on a daemon thread. It does nothing if the model is running, and can be called
+    /// again after [#close].
     ///
     /// @return this model, which may not be [ready][#awaitReady] yet
-    /// @throws ProjectionException if its script fails, or if the version exists with other events
+    /// @throws ProjectionException if its script fails, or if the version exists with another
+    ///   selection of events
     public synchronized ReadModel start() {
         if (STARTED.add(this)) {
             Supervisor next = new Supervisor(client, definition, database);
@@ -110,12 +117,12 @@ public sealed class ReadModel implements AutoCloseable permits Fold {
         }
     }
 
-    /// {@return the name of its consumer group, such as `orders.v2`}
+    /// {@return the name of this version's consumer group, such as `orders.v2`}
     public String group() {
         return definition.group();
     }
 
-    /// {@return its state in this instance} Does not block.
+    /// {@return the status of the projection in this instance} Does not block.
     public ProjectionStatus status() {
         Supervisor current = supervisor;
         return current == null
@@ -123,7 +130,11 @@ public sealed class ReadModel implements AutoCloseable permits Fold {
                 : current.status();
     }
 
-    /// Waits until it [is ready][ProjectionStatus#isReady]. Fails at once if it has stopped.
+    /// Waits until the projection has caught up and [is ready][ProjectionStatus#isReady] for
+    /// queries.
+    ///
+    /// @throws ProjectionException at once if the projection has stopped, or with
+    ///   [ErrorCode#TIMEOUT] after the timeout
     public void awaitReady(Duration timeout) {
         awaitReady(new Deadline(timeout));
     }
@@ -149,15 +160,17 @@ public sealed class ReadModel implements AutoCloseable permits Fold {
         }
     }
 
-    /// Like [#after(Position, Duration)], with the model's [timeout][ProjectionBuilder#timeout].
+    /// Waits until the tables include a write, so that the next query sees it. It waits at most for
+    /// the model's [timeout][ProjectionBuilder#timeout], which is 10 seconds by default. See
+    /// [#after(Position, Duration)] for the position and for errors.
     ///
     /// @return this model
     public ReadModel after(Position write) {
         return after(write, definition.timeout());
     }
 
-    /// Waits until the tables have a write, so that the next query sees it. An error concerns only
-    /// the wait: the write stays stored.
+    /// Waits until the tables include a write, so that the next query sees it. An error concerns
+    /// only the wait: the write stays stored.
     ///
     /// @param write from [io.ridgeline.client.AppendResult#position]; [Position#START] for all
     ///   events that were acknowledged before this call
@@ -179,7 +192,8 @@ public sealed class ReadModel implements AutoCloseable permits Fold {
         return this;
     }
 
-    /// {@return the rows of a query, as with [#read]}
+    /// {@return the rows of an SQL query on the tables of this version} The query runs in a new
+    /// transaction, and waits while the model is not ready or the database is down; see [#read].
     ///
     /// @param <T> the type of a row
     public <T extends @Nullable Object> List<T> query(
@@ -189,10 +203,11 @@ public sealed class ReadModel implements AutoCloseable permits Fold {
 
     /// Reads the tables of this version in a new transaction. In Spring Boot and Quarkus,
     /// `JdbcClient`, JPA and Panache find them during the call. It waits up to the model's
-    /// [timeout][ProjectionBuilder#timeout] while that is not ready, or while the database is down.
+    /// [timeout][ProjectionBuilder#timeout] while the model is not ready, or while the database is
+    /// down.
     ///
     /// @param <T> the result
-    /// @return the result of the reader, whose unchecked exceptions pass
+    /// @return the result of the reader. Its unchecked exceptions are passed on to the caller
     public <T extends @Nullable Object> T read(Reader<T> reader) {
         Deadline deadline = new Deadline(definition.timeout());
         while (true) {
@@ -226,8 +241,9 @@ public sealed class ReadModel implements AutoCloseable permits Fold {
         }
     }
 
-    /// Lets the running transaction finish, and hands its streams to the other instances. The
-    /// tables and the group stay until the version is [retired][Projections#retire].
+    /// Stops the projection in this instance: lets the running transaction finish, and hands its
+    /// streams to the other instances. The tables and the group stay until the version is
+    /// [retired][Projections#retire].
     @Override
     public synchronized void close() {
         Supervisor current = supervisor;

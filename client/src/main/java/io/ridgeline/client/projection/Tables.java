@@ -26,7 +26,7 @@ public final class Tables {
     private Flushable pending = () -> {};
     private boolean isCatchingUp;
 
-    /// Converts a row.
+    /// Converts a row of a query's result to an object.
     ///
     /// @param <T> the result
     @FunctionalInterface
@@ -39,7 +39,7 @@ public final class Tables {
         this.connection = connection;
     }
 
-    /// Runs a statement at once.
+    /// Runs an SQL statement at once, after any that [#batch(String, Object...)] has queued.
     ///
     /// @return the number of rows that it has changed
     public int update(String sql, @Nullable Object... arguments) throws SQLException {
@@ -49,9 +49,10 @@ public final class Tables {
         }
     }
 
-    /// Queues a statement, which makes a rebuild many times faster than [#update]. Consecutive ones
-    /// with the same text are sent together: before any other use of this object, and before the
-    /// commit. Until then, JPA and `JdbcClient` do not see their changes.
+    /// Queues an SQL statement for a JDBC batch, which makes a rebuild many times faster than
+    /// [#update]. Consecutive statements with the same text are sent together: before any other use
+    /// of this object, and before the commit. Until then, JPA and `JdbcClient` do not see their
+    /// changes.
     public void batch(String sql, @Nullable Object... arguments) throws SQLException {
         PreparedStatement statement = batch;
         if (statement == null || !sql.equals(batchSql)) {
@@ -63,7 +64,7 @@ public final class Tables {
         statement.addBatch();
     }
 
-    /// {@return the rows of a query}
+    /// {@return the rows of an SQL query, each converted by the mapper}
     ///
     /// @param <T> the type of a row
     public <T extends @Nullable Object> List<T> query(

@@ -7,31 +7,33 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /// Runs the transactions of a projection. Spring Boot and Quarkus use the application's transaction
-/// manager, so that its other means of data access take part. Must be thread-safe.
+/// manager, so that the application's other data access, such as JPA, takes part in them. Must be
+/// thread-safe.
 public interface Transactions {
     /// The work of one transaction.
     ///
     /// @param <T> its result
     interface Work<T extends @Nullable Object> {
-        /// Does the work.
+        /// Does the work on the connection of the transaction.
         ///
         /// @param pending sends the changes that a framework holds in memory, such as those of JPA
         T run(Connection connection, Flushable pending) throws Exception;
 
         /// Removes settings that had to last until the end of the transaction. Call it once for
         /// each run, after the commit or rollback, and before the connection returns to its pool.
-        /// If that is impossible, call it just before them. Does not throw.
+        /// If that is impossible, call it just before the commit or rollback. Does not throw.
         default void cleanUp(Connection connection) {}
     }
 
-    /// Does some work in a new transaction, which it commits, or rolls back after any exception. It
-    /// must also call [Work#cleanUp], so a wrapper of the work has to pass that on.
+    /// Runs work in a new transaction, and commits it, or rolls it back after any exception. An
+    /// implementation must also call [Work#cleanUp], and a wrapper of the work must forward that
+    /// call.
     ///
     /// @param <T> the result
-    /// @throws Exception that of the work or of the database, which may be wrapped
+    /// @throws Exception the exception of the work or of the database, which may be wrapped
     <T extends @Nullable Object> T run(Work<T> work) throws Exception;
 
-    /// {@return transactions on connections of their own}
+    /// {@return plain JDBC transactions, each on its own connection from a data source}
     ///
     /// @param source preferably a pool
     static Transactions of(DataSource source) {
