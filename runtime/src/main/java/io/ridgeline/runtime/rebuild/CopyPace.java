@@ -16,6 +16,9 @@ final class CopyPace {
     /// copies one bucket at a time.
     private static final int PAUSE_PER_WORK = 3;
 
+    /// A step of the verification checks a whole file. A longer one does not lengthen the pause.
+    private static final long VERIFIED_NANOS_MAX = 2_000_000_000;
+
     private static final long RATE_INTERVAL_NANOS = 2_000_000_000;
 
     /// The weight of the last interval in the rate.
@@ -91,7 +94,8 @@ final class CopyPace {
     /// @param hasClients whether clients use this node; the source has no part in it
     /// @return the time at which the next one may begin
     long onVerified(boolean hasClients, long beganAt, long nowNanos) {
-        return throttle.charge(0, beganAt, nowNanos, hasClients);
+        long work = Math.min(nowNanos - beganAt, VERIFIED_NANOS_MAX);
+        return hasClients ? nowNanos + PAUSE_PER_WORK * work : nowNanos;
     }
 
     /// {@return the recent rate; 0 in the first seconds}

@@ -45,6 +45,7 @@ class BucketCopyTest {
     private boolean isRateSet;
     private boolean hasOwnClients;
     private int unverifiedParts;
+    private long verificationStepNanos;
     private long bytesPerSecondMax = Long.MAX_VALUE;
 
     /// The parts that each image lacks, by its number.
@@ -230,17 +231,19 @@ class BucketCopyTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"false, 1", "true, 4"})
-    void theVerificationPausesOnlyForTheClientsOfThisNode(boolean ownClients, int factor) {
+    @CsvSource({"false, 1000, 1000", "true, 10, 40", "true, 1000, 4000", "true, 10000, 16000"})
+    void theVerificationPausesOnlyForTheClientsOfThisNode(
+            boolean ownClients, long stepMillis, long millisWithPause) {
         nodes.put(A, this::data);
         hasClients = true;
         hasOwnClients = ownClients;
         missingParts = _ -> 0;
         unverifiedParts = 50;
+        verificationStepNanos = stepMillis * 1_000_000;
 
         assertThat(run(null)).isTrue();
 
-        assertThat(now).isEqualTo(factor * 50 * PART_NANOS);
+        assertThat(now).isEqualTo(50 * millisWithPause * 1_000_000);
     }
 
     @Test
@@ -351,7 +354,7 @@ class BucketCopyTest {
                 return false;
             }
             unverifiedParts--;
-            now += PART_NANOS;
+            now += verificationStepNanos;
             return true;
         }
 
