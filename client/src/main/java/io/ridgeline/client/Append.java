@@ -56,6 +56,7 @@ public final class Append {
     private String stream;
     private byte[] streamBytes;
     private boolean severalStreams;
+    private String streamOfLastEvent = "";
     private @Nullable String partitionKey;
     private @Nullable Duration timeout;
     private String traceparent = "";
@@ -174,6 +175,7 @@ public final class Append {
         events.add(added);
         streamOfEvent.add(streamBytes);
         severalStreams |= !stream.equals(firstStream);
+        streamOfLastEvent = stream;
         return this;
     }
 
@@ -291,6 +293,10 @@ public final class Append {
     /// {@return the ids of the events, in their order}
     public List<UUID> eventIds() {
         return events.stream().map(EventData::id).toList();
+    }
+
+    String streamOfLastEvent() {
+        return streamOfLastEvent;
     }
 
     /// {@return the events, in their order}

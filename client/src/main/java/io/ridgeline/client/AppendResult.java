@@ -85,8 +85,8 @@ public final class AppendResult {
                 .toList();
     }
 
-    /// {@return the version of the last event that was appended to the stream} If the append wrote
-    /// to several streams, this is the last version of the last entry in [#streams].
+    /// {@return the version of the last event of the append, in that event's stream} If the append
+    /// wrote to several streams, [#streams] has the versions of all.
     ///
     /// @throws IllegalStateException if the append had only timers
     public long lastVersion() {
@@ -94,7 +94,12 @@ public final class AppendResult {
         if (response.getStreamsCount() == 0) {
             throw new IllegalStateException("an append with only timers has no version");
         }
-        return response.getStreams(response.getStreamsCount() - 1).getLastVersion();
+        int last = response.getStreamsCount() - 1;
+        while (last > 0
+                && !response.getStreams(last).getStream().equals(append.streamOfLastEvent())) {
+            last--;
+        }
+        return response.getStreams(last).getLastVersion();
     }
 
     /// {@return the ids of the events, in their order}

@@ -272,7 +272,12 @@ public final class RidgelineClient implements AutoCloseable {
     ///
     /// @param inFlightMax the maximum number of transactions in flight
     /// @param recovery decides how to continue after a failure
+    /// @throws IllegalArgumentException if the maximum is below 1
     public Appender appender(int inFlightMax, Appender.Recovery recovery) {
+        if (inFlightMax < 1) {
+            throw new IllegalArgumentException(
+                    "inFlightMax must be at least 1, not " + inFlightMax);
+        }
         return new Appender(appends, options.timeout(), inFlightMax, recovery);
     }
 

@@ -54,6 +54,14 @@ class AppendTest {
     @Nested
     class ATransaction {
         @Test
+        void theLastVersionIsThatOfTheLastEventIfStreamsAlternate() {
+            Append append = client.append("a").partitionKey("k").event("T", "1");
+            append.stream("b").event("T", "2").stream("a").event("T", "3");
+
+            assertThat(append.send().lastVersion()).isEqualTo(1);
+        }
+
+        @Test
         void returnsThePositionsOfItsEvents() {
             client.append("a").event("T", "1").send();
             io.ridgeline.client.AppendResult result =

@@ -43,6 +43,13 @@ class AppenderTest {
     }
 
     @Test
+    void refusesALimitWithWhichItWouldBlockForever() {
+        assertThatThrownBy(() -> client.appender(0, Appender.Recovery.NONE))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessage("inFlightMax must be at least 1, not 0");
+    }
+
+    @Test
     void keepsTheOrderOfAKeyDespiteRefusalsAndLostAnswers() {
         AtomicInteger calls = new AtomicInteger();
         server.refuse(request ->
