@@ -1,7 +1,7 @@
 """Prepares the manual for the generator of the site.
 
-The site consists of docs/README.md, which is also its navigation, and of all that can be reached from there by links. The pages are
-written for GitHub, so this also adapts them to the stricter Markdown of the generator.
+The site consists of docs/README.md, which is also its navigation, and of all that can be reached from there by links.
+The pages are written for GitHub, so this also adapts them to the stricter Markdown of the generator.
 """
 
 import argparse

@@ -2,7 +2,7 @@
 {{- $secret := .Values.secret | default $name }}
 {{- $memory := add (mul 2 .Values.heapMiB) 128 .Values.cacheMiB }}
 {{- /* Lookups find nothing in "helm template", which cannot tell a new cluster from a running one. */}}
-{{- if and .Release.IsInstall (gt (int .Values.nodes) 3) (lookup "v1" "Secret" .Release.Namespace $secret) }}
+{{- if and .Release.IsInstall (gt (int .Values.nodes) 3) (lookup "v1" "Secret" .Release.Namespace "") }}
 {{- if not (lookup "v1" "PersistentVolumeClaim" .Release.Namespace (printf "data-%s-0" $name)) }}
 {{- fail "three nodes found the cluster: install with nodes=3, and raise the number with helm upgrade" }}
 {{- end }}

@@ -113,7 +113,6 @@ class HelmIT {
                             kubectl create -f definitions.yaml
                             kubectl wait --for condition=established --timeout 2m crd --all
                             kubectl label namespace default pod-security.kubernetes.io/warn=restricted
-                            kubectl create secret generic shop
                             """));
             String install = "helm install shop chart/ -f production.yaml";
             assertThat(server.shell(install + " --set nodes=5").run().err())

@@ -97,6 +97,12 @@ class ArchiveIT {
     }
 
     @Test
+    void theChartHasTheAlertRulesThatItLinksTo() {
+        assertThat(release.resolve("deploy/helm/ridgeline/alerts.yml"))
+                .hasSameTextualContentAs(release.resolve("deploy/prometheus/alerts.yml"));
+    }
+
+    @Test
     void theExamplesComeWithoutBuildOutput() {
         assertThat(files)
                 .map(Path::toString)

@@ -96,7 +96,7 @@ class DocsTest {
         Path docs = ROOT.resolve("docs");
         List<String> pages =
                 files(".md").stream()
-                        .filter(page -> page.startsWith(docs) && !page.getParent().equals(docs))
+                        .filter(page -> page.startsWith(docs) && !docs.equals(page.getParent()))
                         .filter(page -> !page.startsWith(docs.resolve("decisions")))
                         .map(page -> docs.relativize(page).toString())
                         .toList();

@@ -58,11 +58,20 @@ class ReadmeTourIT {
             Files.writeString(
                     folder.resolve("Shop.java"),
                     "import io.ridgeline.client.*; import io.ridgeline.client.typed.*;\n"
-                            + code.replace("var client", "void main() { var client").replace("8080", "" + node.port())
+                            + code.replace("var client", "void main() { var client")
+                                    .replace("8080", "" + node.port())
                             + "\nclient.close(); }");
             String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
 
-            Outcome outcome = Command.of(folder, java, "-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path"), "Shop.java").run(Duration.ofMinutes(3));
+            Outcome outcome =
+                    Command.of(
+                                    folder,
+                                    java,
+                                    "-XX:TieredStopAtLevel=1",
+                                    "-cp",
+                                    System.getProperty("java.class.path"),
+                                    "Shop.java")
+                            .run(Duration.ofMinutes(3));
 
             assertThat(outcome.exit()).as("%s", outcome).isZero();
             assertThat(Cli.inThisJvm(folder, node.port()).lines("read", "--stream", "cart-7"))

@@ -69,7 +69,7 @@ final class ReleaseBuild {
         String line =
                 """
                 cd "$1"
-                find . \\( -name target -o -name node_modules -o -name .git -o -path ./data \\) -prune -o -type f -print0 \\
+                find . \\( -name target -o -name node_modules -o -name .git -o -path ./data \\) -prune -o ! -type d -print0 \\
                   | tar -c --null -T - | tar -x -C "$2"
                 """;
         succeeds(Command.bash(FOLDER, line, sources.toString(), copy.toString()));

@@ -89,9 +89,11 @@ class TutorialIT {
     }
 
     private Command block(Path in, String name) {
+        // Ten seconds to pay can be too few beside other tests.
         return shell(
                 in,
                 CodeBlock.of(page, "sh " + name)
+                        .replace("8090 10", "8090 40")
                         .replace("8080", "NODE")
                         .replace("8090", "" + servicePort)
                         .replace("NODE", "" + nodePort));
