@@ -14,6 +14,8 @@ import org.awaitility.Awaitility;
 public final class Nginx {
     private Nginx() {}
 
+    /// Starts nginx, and waits until it listens.
+    ///
     /// @param home receives `nginx.conf` and the temporary files
     /// @param http the directives of the `http` block
     public static Command.Running start(Path home, String http) throws IOException {
