@@ -52,8 +52,19 @@
     <fileSet>
       <directory>${dist.additions}</directory>
       <outputDirectory>/</outputDirectory>
-      <useDefaultExcludes>false</useDefaultExcludes>
+      <excludes>
+        <exclude>maven/publish</exclude>
+      </excludes>
       <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+    <fileSet>
+      <directory>${dist.additions}</directory>
+      <outputDirectory>/</outputDirectory>
+      <includes>
+        <include>maven/publish</include>
+      </includes>
+      <fileMode>0755</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>
     <!-- Error messages and alerts name pages of the manual, which in turn uses these files. -->

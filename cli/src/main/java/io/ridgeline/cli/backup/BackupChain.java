@@ -212,9 +212,7 @@ public final class BackupChain {
     public Backup newest() {
         requireUndamaged(nextNumber() - 1);
         if (backups.isEmpty()) {
-            throw notFound(
-                    folder
-                            + " has no complete backup; check the path, or run 'ridgeline backup create'");
+            throw notFound(folder + " has no complete backup; check the path");
         }
         return backups.getLast();
     }

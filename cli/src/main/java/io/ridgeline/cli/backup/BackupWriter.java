@@ -140,7 +140,7 @@ public final class BackupWriter {
         if (!previous.cluster().equals(point.getCluster())) {
             throw new BackupException(
                     Code.BACKUP_MISMATCH,
-                    "%s has backups of cluster %s, and this is cluster %s; back up to a new folder, and scrub this one with its own cluster or with --offline"
+                    "%s has backups of cluster %s, and this is cluster %s; back up to a new folder. If you meant to scrub this one, use its own cluster or --offline"
                             .formatted(folder, previous.cluster(), point.getCluster()));
         }
     }

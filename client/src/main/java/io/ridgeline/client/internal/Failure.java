@@ -106,9 +106,9 @@ public record Failure(
         if (message.startsWith("not an SSL/TLS record")) {
             return "the server does not use TLS";
         } else if (message.contains("PKIX path")) {
-            return "the server's certificate is not from an authority that this client trusts";
+            return "the server's certificate is not from an authority that this client trusts (command line: RIDGELINE_CA)";
         } else if (message.startsWith("Network closed") || message.contains("reset by peer")) {
-            return "the server closed the connection; it may have stopped, or, if it uses TLS, this client must do so, too";
+            return "the server closed the connection; it may have stopped, or, if it uses TLS, this client must do so, too (command line: RIDGELINE_CA or --tls)";
         }
         return message;
     }

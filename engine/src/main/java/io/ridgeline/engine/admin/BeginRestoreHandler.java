@@ -30,7 +30,7 @@ record BeginRestoreHandler(ReplicaLog log, ConfigurationChanges changes) {
             return Steps.refuse(
                     command,
                     Kind.WRONG_STATE,
-                    "has been used; restore into a new cluster, and keep clients away from it. To repeat a restore, name the same backup, time or position");
+                    "has been used; check that the command is connected to a new, empty cluster, and keep clients away from it. To repeat a restore, name the same backup, time or position");
         } else if (latest.logVersion() < Protocol.RESTORES) {
             return Steps.refuse(
                     command, Kind.OLD_LOG_VERSION, "has an old log version; finish the upgrade");

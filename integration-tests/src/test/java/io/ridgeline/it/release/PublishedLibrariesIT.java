@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ridgeline.it.process.CodeBlock;
+import io.ridgeline.it.process.Command;
 import io.ridgeline.it.process.TestEnvironment;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -55,6 +56,24 @@ class PublishedLibrariesIT {
                 .containsExactlyInAnyOrderElementsOf(libraries());
         assertThat(names(repository().resolve(GROUP)))
                 .containsExactlyInAnyOrderElementsOf(libraries());
+    }
+
+    @Test
+    void theArchivesCommandPublishesTheSameFilesToAnotherRepository() {
+        String url = folder.resolve("company").toUri().toString();
+
+        succeeds(
+                maven().command(
+                                release,
+                                release.resolve("maven/publish").toString(),
+                                "company",
+                                url));
+
+        succeeds(
+                Command.bash(
+                        folder,
+                        "diff -r -x 'maven-metadata.xml*' company/io \"$1\"/maven/io",
+                        release.toString()));
     }
 
     @Test
