@@ -584,8 +584,9 @@
 - situation: No node runs
   stage: DOWN
   call: {operation: append}
-  # The client for Node.js may pass on the error of gRPC, with the code 14.
-  java: StatusRuntimeException UNAVAILABLE
+  # The client for Node.js may pass on the error of gRPC, with the code 14. gRPC for Java reports UNKNOWN ("channel closed")
+  # if it writes to a connection that is just being closed.
+  java: StatusRuntimeException UNAVAILABLE or StatusRuntimeException UNKNOWN
   node: UnavailableError or Error
   python: ServiceUnavailableError
   go: Unavailable

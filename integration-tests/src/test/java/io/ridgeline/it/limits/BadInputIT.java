@@ -35,6 +35,7 @@ import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;
@@ -256,6 +257,9 @@ class BadInputIT {
                     writeIfOpen(connection, preface);
                 }
             }
+            node.events().append(Requests.append(Requests.event("good", "Meanwhile", "{}")));
+            // Connections count as idle after a second of silence, and can all be younger here.
+            Awaitility.await().pollDelay(Duration.ofSeconds(2)).until(() -> true);
             // The node may accept or close the connections, but must continue to serve existing
             // clients.
             requireStillServing();

@@ -30,8 +30,7 @@ class SiteIT {
 
     private static final Pattern REFERENCE =
             Pattern.compile("<(a|script|link|img)\\b[^>]*? (?:href|src)=\"([^\"#?]+)");
-    private static final Pattern CODE =
-            Pattern.compile("(?s)<(pre|code|nav|script|style)\\b.*?</\\1>");
+    private static final Pattern CODE = Pattern.compile("(?s)<(pre|code|script|style)\\b.*?</\\1>");
     private static final Pattern MARKDOWN =
             Pattern.compile("(?m)```|\\| --- |\\]\\(|^ *(?:- |\\d+\\. )\\S.{0,40}");
 
@@ -114,7 +113,8 @@ class SiteIT {
     void noMarkdownIsLeftAsText() throws IOException {
         List<String> left = new ArrayList<>();
         for (Path page : pages()) {
-            MARKDOWN.matcher(CODE.matcher(Files.readString(page)).replaceAll("code"))
+            String article = Files.readString(page).split("</?article\\b", -1)[1];
+            MARKDOWN.matcher(CODE.matcher(article).replaceAll("code"))
                     .results()
                     .forEach(match -> left.add(site.relativize(page) + ": " + match.group()));
         }
