@@ -36,7 +36,7 @@ public abstract sealed class RidgelineException extends RuntimeException
                 RefusedException,
                 IndeterminateException,
                 ServerFaultException {
-    private final transient Failure failure;
+    private final Failure failure;
 
     RidgelineException(Failure failure) {
         super(failure.message());

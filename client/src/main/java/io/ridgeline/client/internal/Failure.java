@@ -12,6 +12,7 @@ import io.ridgeline.api.v1.Error;
 import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.Outcome;
 import java.io.IOException;
+import java.io.Serializable;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
 import java.util.Map;
@@ -23,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 /// @param outcome whether any attempt so far may have taken effect
 /// @param message for people
 /// @param details for programs, by the names that the API documents
-public record Failure(
-        ErrorCode code, Outcome outcome, String message, Map<String, String> details) {
+public record Failure(ErrorCode code, Outcome outcome, String message, Map<String, String> details)
+        implements Serializable {
     private static final String DOMAIN = "ridgeline";
 
     /// Replaces the text of gRPC, which describes its own internals.

@@ -2,7 +2,7 @@ package io.ridgeline.client.internal;
 
 /// A failed call, inside the client. Users get a `RidgelineException` instead.
 public final class FailureException extends RuntimeException {
-    private final transient Failure failure;
+    private final Failure failure;
 
     FailureException(Failure failure) {
         super(failure.message());
