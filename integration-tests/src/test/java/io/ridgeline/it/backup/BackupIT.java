@@ -162,7 +162,8 @@ class BackupIT {
     void unfitClustersAndDamagedFilesAreRefusedBeforeAnythingChanges() throws IOException {
         append(0, "Saved");
         run(original, "backup", "create", "refused");
-        assertFails("COMMAND_REFUSED", "new cluster", command(original, "restore", "refused"));
+        assertFails(
+                "COMMAND_REFUSED", "new, empty cluster", command(original, "restore", "refused"));
         try (LocalCluster other =
                 LocalCluster.of(
                                 folder.resolve("other"),
