@@ -48,13 +48,15 @@ class StoredDataIT {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
     private static final Path MOST_FEATURES = Path.of("7dbb59c2/one-node.tar.gz");
 
-    /// The adapters, [StoredDeletionsIT] and [StoredVersion7IT] test their own archives.
+    /// The adapters, [StoredDeletionsIT], [StoredVersion7IT] and [StoredTimersIT] test their own
+    /// archives.
     static List<Path> otherArchives() throws IOException {
         return StoredCluster.archives(file ->
                 !file.equals(MOST_FEATURES)
                         && !file.endsWith("adapters.tar.gz")
                         && !file.endsWith(StoredDeletionsIT.ARCHIVE)
-                        && !file.endsWith(StoredVersion7IT.ARCHIVE));
+                        && !file.endsWith(StoredVersion7IT.ARCHIVE)
+                        && !file.endsWith(StoredTimersIT.ARCHIVE));
     }
 
     @Test
