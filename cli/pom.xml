@@ -146,6 +146,8 @@
                     <exclude>META-INF/MANIFEST.MF</exclude>
                     <exclude>META-INF/maven/**</exclude>
                     <exclude>META-INF/jandex.idx</exclude>
+                    <!-- A native build leaves these among the classes, and the jar must not depend on earlier builds. -->
+                    <exclude>META-INF/native-image/picocli-generated/**</exclude>
                     <exclude>module-info.class</exclude>
                     <exclude>META-INF/versions/*/module-info.class</exclude>
                     <exclude>META-INF/versions/*/OSGI-INF/**</exclude>
