@@ -35,7 +35,7 @@ final class VerifyCommand extends PartitionSubcommand {
             description = "The number of the partition.")
     String partition = "";
 
-    @Option(names = "--all", description = "Verify all partitions.")
+    @Option(names = "--all", description = "Verify all partitions except the system partition.")
     boolean all;
 
     private int verified;

@@ -64,7 +64,7 @@ public final class ClusterCommand {
                         """
                         %s
 
-                        Copy each folder to its host, and run 'ridgeline start' in it. Then:
+                        Copy each node's folder to its host, and run 'ridgeline start' in it. Then:
                           export RIDGELINE_SERVER=%s
                           export RIDGELINE_CA=%s RIDGELINE_TOKEN=$(cat %s)
                           ridgeline status
