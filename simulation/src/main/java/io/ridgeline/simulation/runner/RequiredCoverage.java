@@ -1,6 +1,7 @@
 package io.ridgeline.simulation.runner;
 
 import io.ridgeline.simulation.plan.FaultKind;
+import io.ridgeline.simulation.plan.SimPlan;
 import io.ridgeline.simulation.trace.Coverage;
 import java.util.ArrayList;
 import java.util.List;
@@ -93,21 +94,24 @@ public final class RequiredCoverage {
                     "messagesHeld",
                     "entriesDamaged");
 
+    /// The seeds for timers run no other clients, so they have a list of their own.
+    private static final List<String> TIMER_EVENTS =
+            List.of("TimerSet", "timers.fired", "timers.unreadable", "Deposed", "splits", "merges");
+
     private RequiredCoverage() {}
 
     /// {@return the names of the events that did not occur}
-    public static List<String> missing(Coverage coverage) {
-        List<String> missing = new ArrayList<>();
-        for (String event : EVENTS) {
-            if (coverage.of(event) == 0) {
-                missing.add(event);
-            }
-        }
+    ///
+    /// @param firstSeed the first of the seeds that ran
+    public static List<String> missing(Coverage coverage, long firstSeed) {
+        boolean timers = firstSeed >= SimPlan.TIMER_SEEDS_FROM;
+        List<String> required = new ArrayList<>(timers ? TIMER_EVENTS : EVENTS);
         for (FaultKind kind : FaultKind.values()) {
-            if (coverage.of("fault." + kind) == 0) {
-                missing.add("fault." + kind);
+            // Runs with timers set the clocks themselves.
+            if (!timers || kind != FaultKind.CLOCK_JUMP) {
+                required.add("fault." + kind);
             }
         }
-        return missing;
+        return required.stream().filter(event -> coverage.of(event) == 0).toList();
     }
 }

@@ -198,7 +198,7 @@ public final class SimulationMain {
                                 : System.nanoTime() >= end);
         List<String> missing =
                 runner.seeds() >= RequiredCoverage.SEEDS && !options.file()
-                        ? RequiredCoverage.missing(runner.coverage())
+                        ? RequiredCoverage.missing(runner.coverage(), from)
                         : List.of();
         for (String event : missing) {
             err.printf("never happened: %s%n", event);

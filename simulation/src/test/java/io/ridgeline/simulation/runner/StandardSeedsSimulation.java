@@ -44,7 +44,7 @@ class StandardSeedsSimulation {
 
         assertThat(failures).isEmpty();
         if (SEEDS >= RequiredCoverage.SEEDS) {
-            assertThat(RequiredCoverage.missing(runner.coverage())).isEmpty();
+            assertThat(RequiredCoverage.missing(runner.coverage(), 1)).isEmpty();
         }
     }
 

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ridgeline.simulation.plan.PlanGenerator;
 import io.ridgeline.simulation.plan.SimPlan;
+import io.ridgeline.simulation.runner.RequiredCoverage;
 import io.ridgeline.simulation.runner.RunResult;
 import io.ridgeline.simulation.runner.Simulation;
+import io.ridgeline.simulation.trace.Coverage;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -19,6 +21,13 @@ class TimerSimulation {
     @Test
     void eachTimerFiresOnceOrIsCancelledWithTheStoragePlugin() {
         run(5, true);
+    }
+
+    @Test
+    void theSeedsForTimersMustCoverTheirOwnEventsOnly() {
+        assertThat(RequiredCoverage.missing(new Coverage(), SimPlan.TIMER_SEEDS_FROM))
+                .contains("timers.fired", "fault.CRASH")
+                .doesNotContain("transaction.Committed", "fault.CLOCK_JUMP");
     }
 
     private static void run(int count, boolean fileStorage) {
