@@ -1,11 +1,8 @@
 package io.ridgeline.simulation.client;
 
-import io.ridgeline.engine.command.AdminCommand;
 import io.ridgeline.simulation.checker.Violation;
 import io.ridgeline.simulation.cluster.LivenessChecker;
 import io.ridgeline.simulation.cluster.SimCluster;
-import io.ridgeline.simulation.cluster.SimNode;
-import io.ridgeline.spi.PartitionId;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -44,21 +41,9 @@ public final class OrderedReaders {
             if (seconds == SECONDS_MAX) {
                 throw new Violation("ordered readers see every event", readers.toString());
             }
-            finishUpgrades();
+            // A log of an older version closes nothing (O12).
+            cluster.finishUpgrades();
             liveness.runUntil(cluster.queue().now() + SECOND);
-        }
-    }
-
-    /// Asks all coordinators to finish their upgrades. A log of an older version closes nothing
-    /// (O12).
-    public void finishUpgrades() {
-        cluster.partitions().forEach(this::finishUpgrade);
-    }
-
-    private void finishUpgrade(PartitionId partition) {
-        SimNode coordinator = cluster.coordinatorOf(partition);
-        if (coordinator != null) {
-            cluster.command(coordinator, new AdminCommand.FinishUpgrade(partition, _ -> {}));
         }
     }
 }

@@ -484,6 +484,16 @@ public final class SimCluster {
         node.submit((shard, now) -> shard.onCommand(command, now));
     }
 
+    /// Asks all coordinators to finish their upgrades, as `ridgeline upgrade finish` does.
+    public void finishUpgrades() {
+        for (PartitionId partition : partitions()) {
+            SimNode coordinator = coordinatorOf(partition);
+            if (coordinator != null) {
+                command(coordinator, new AdminCommand.FinishUpgrade(partition, _ -> {}));
+            }
+        }
+    }
+
     void log(SimNode node, Supplier<String> text) {
         trace.log(queue.now(), node.id().name(), "", text);
     }

@@ -142,7 +142,7 @@ public final class Simulation {
         }
         if (plan.hasErasures()) {
             new EraserClient(cluster, requests).start(plan.faultNanos());
-            cluster.queue().repeat(10, () -> SECOND / 2, ordered::finishUpgrades);
+            cluster.queue().repeat(10, () -> SECOND / 2, cluster::finishUpgrades);
         }
         GroupWorkload groups = plan.hasGroups() ? GroupWorkload.start(cluster) : null;
         faults.schedule();
@@ -167,7 +167,7 @@ public final class Simulation {
             liveness.requireChildren();
             liveness.requireWrites(cluster.nodes().stream().map(SimNode::index).toList());
             groups.requireEverythingHandled(() -> {
-                ordered.finishUpgrades();
+                cluster.finishUpgrades();
                 liveness.runUntil(cluster.queue().now() + SECOND);
             });
         }

@@ -24,6 +24,16 @@ class TimerSimulation {
     }
 
     @Test
+    void aLogOfThePreviousReleaseTakesTimersAndSplitsAfterItsUpgrade() {
+        for (long seed : new long[] {6_443_900_333L, 6_443_900_531L}) {
+            RunResult result = Simulation.run(PlanGenerator.plan(seed));
+
+            assertThat(result.failure()).as("seed %d", seed).isNull();
+            assertThat(result.coverage().of("LogVersionRaised")).isPositive();
+        }
+    }
+
+    @Test
     void theSeedsForTimersMustCoverTheirOwnEventsOnly() {
         assertThat(RequiredCoverage.missing(new Coverage(), SimPlan.TIMER_SEEDS_FROM))
                 .contains("timers.fired", "fault.CRASH")
