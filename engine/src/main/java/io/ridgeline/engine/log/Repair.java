@@ -126,7 +126,9 @@ public final class Repair {
     public void search() {
         if (searchAt == Long.MAX_VALUE) {
             searchAt = 1;
-            context.wakeBy(context.now());
+            // A timer may repeat the failed read. Without a pause, the two would alternate within
+            // one turn, and the repair would never be received.
+            context.wakeBy(context.now() + SEARCH_PAUSE_NANOS);
         }
     }
 
@@ -150,7 +152,10 @@ public final class Repair {
         }
         if (searchAt > last) {
             searchAt = Long.MAX_VALUE;
-            request();
+            // Another request would restart the retry timer, as in onDamage.
+            if (retryAt == Long.MAX_VALUE) {
+                request();
+            }
         } else {
             context.wakeBy(context.now() + SEARCH_PAUSE_NANOS);
         }

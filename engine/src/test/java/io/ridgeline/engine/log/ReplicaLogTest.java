@@ -30,6 +30,7 @@ import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.EntryKind;
 import io.ridgeline.spi.storage.LogPosition;
 import io.ridgeline.spi.transport.Lane;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
@@ -132,6 +133,39 @@ class ReplicaLogTest {
         assertThat(restarted.clock().now()).isEqualTo(time);
     }
 
+    /// A shard runs all timers that are due before it takes any message, such as the repair.
+    @Test
+    void aSearchForDamageBeginsInALaterTurn() {
+        log.repair().search();
+
+        assertThat(node.wakeAt).isGreaterThan(node.now).isLessThan(Long.MAX_VALUE);
+    }
+
+    @Test
+    void repeatedSearchesDoNotKeepARepairFromAskingTheNextReplica() {
+        NodeId c = new NodeId("c");
+        log.replicas().place(List.of(A, B, c));
+        log.append(configuration(1, 1, self, other, new Member(c, new UUID(0, 0xC))));
+        Transaction transaction = Samples.request(1, 0).transaction();
+        transaction.assign(0, new long[1]);
+        Entry last = Entry.of(P, new LogPosition(2, 1), transaction);
+        log.append(last);
+        MemoryLog storage = bucket.log(P);
+        storage.confirm(last.position());
+        storage.damage(2, 2);
+        NodeA restarted = new NodeA();
+        Repair repair =
+                new ReplicaLog(restarted, new Placement(List.of(A, B, c), true), storage).repair();
+
+        for (int i = 0; i < 15; i++) {
+            repair.search();
+            restarted.now += Timings.DEFAULT.resendNanos() / 10;
+            repair.onTimer(restarted.now);
+        }
+
+        assertThat(restarted.recipients).containsExactly(B, c);
+    }
+
     @Test
     void anEntryThatArrivesAgainIsNoLoadOnTheDisk() {
         Entry entry = configuration(1, 1, self, other);
@@ -152,10 +186,13 @@ class ReplicaLogTest {
         assertThat(standing()).isEqualTo(new Standing(List.of(), false, false, false));
     }
 
-    /// The context of node `a`, which ignores all effects.
+    /// The context of node `a`, which only notes some effects.
     private static final class NodeA implements ReplicaContext {
         private final NodeClock clock = new HybridClock(0, () -> 0, () -> 0);
+        private final List<NodeId> recipients = new ArrayList<>();
         private int appendedBytes;
+        private long now;
+        private long wakeAt = Long.MAX_VALUE;
 
         @Override
         public NodeClock clock() {
@@ -199,7 +236,7 @@ class ReplicaLogTest {
 
         @Override
         public long now() {
-            return 0;
+            return now;
         }
 
         @Override
@@ -231,7 +268,9 @@ class ReplicaLogTest {
         public void reserveDisk(long bytes) {}
 
         @Override
-        public void wakeBy(long atNanos) {}
+        public void wakeBy(long atNanos) {
+            wakeAt = Math.min(wakeAt, atNanos);
+        }
 
         @Override
         public void touch() {}
@@ -251,7 +290,9 @@ class ReplicaLogTest {
         public void publish() {}
 
         @Override
-        public void send(NodeId to, Lane lane, Message message) {}
+        public void send(NodeId to, Lane lane, Message message) {
+            recipients.add(to);
+        }
 
         @Override
         public void piggybackWatermark(NodeId to) {}

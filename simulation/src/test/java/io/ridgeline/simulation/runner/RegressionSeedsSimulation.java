@@ -50,14 +50,58 @@ class RegressionSeedsSimulation {
     ///   watermark was before that command. `REPAIR_CONFIRMS_PROVEN`
     /// - 910039732 (H7): a page that an earlier process had requested paused all copying for good,
     ///   if the clock's values were negative. `CopyThrottleTest`
+    /// - 1696210234 (H14): a coordinator that could not read its locks searched a short log for
+    ///   damage in an endless loop, and never received the repair. `ReplicaLogTest`
     @ParameterizedTest
     @ValueSource(
             longs = {
-                6, 18, 20, 169, 250, 667, 921, 992, 1704, 1846, 1865, 1941, 2547, 10324, 10578,
-                10732, 10827, 12960, 13015, 13053, 20323, 21484, 21820, 22897, 23355, 24217,
-                5000684, 5004449, 5010299, 201646, 202990, 86005, 20029161, 20069875, 20093654,
-                411081946, 700011319, 700106677, 700237648, 810111846, 900442422, 1590, 156, 41734,
-                910002372, 910039732
+                6,
+                18,
+                20,
+                169,
+                250,
+                667,
+                921,
+                992,
+                1704,
+                1846,
+                1865,
+                1941,
+                2547,
+                10324,
+                10578,
+                10732,
+                10827,
+                12960,
+                13015,
+                13053,
+                20323,
+                21484,
+                21820,
+                22897,
+                23355,
+                24217,
+                5000684,
+                5004449,
+                5010299,
+                201646,
+                202990,
+                86005,
+                20029161,
+                20069875,
+                20093654,
+                411081946,
+                700011319,
+                700106677,
+                700237648,
+                810111846,
+                900442422,
+                1590,
+                156,
+                41734,
+                910002372,
+                910039732,
+                1696210234
             })
     void breaksNoPromise(long seed) {
         assertThat(Simulation.run(PlanGenerator.plan(seed)).failure()).isNull();
