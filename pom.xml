@@ -4,7 +4,7 @@
 
   <groupId>io.ridgeline</groupId>
   <artifactId>ridgeline-parent</artifactId>
-  <version>0.4.0</version>
+  <version>0.5.0</version>
   <packaging>pom</packaging>
   <name>Ridgeline</name>
   <description>A distributed, quorum-replicated, partitioned event store</description>
@@ -73,7 +73,7 @@
     <!-- The start-up caches pay off only for the many processes of -Pci and -Plong. -->
     <skipCaches>true</skipCaches>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <project.build.outputTimestamp>2026-11-01T00:00:00Z</project.build.outputTimestamp>
+    <project.build.outputTimestamp>2027-01-05T00:00:00Z</project.build.outputTimestamp>
     <!-- The commit that the programs show. "git archive" fills it in. In a clone, the profile "git" of cli and runtime replaces it.
          Anything but a hash means that the commit is unknown. -->
     <git.commit.id>$Format:%H$</git.commit.id>

@@ -7,7 +7,7 @@
   <version>1.0</version>
 
   <properties>
-    <ridgeline.version>0.4.0</ridgeline.version>
+    <ridgeline.version>0.5.0</ridgeline.version>
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>

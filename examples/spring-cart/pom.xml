@@ -20,7 +20,7 @@
     <dependency>
       <groupId>io.ridgeline</groupId>
       <artifactId>ridgeline-spring-boot-starter</artifactId>
-      <version>0.4.0</version>
+      <version>0.5.0</version>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
@@ -43,7 +43,7 @@
     <dependency>
       <groupId>io.ridgeline</groupId>
       <artifactId>ridgeline-testkit</artifactId>
-      <version>0.4.0</version>
+      <version>0.5.0</version>
       <scope>test</scope>
     </dependency>
   </dependencies>
