@@ -10,7 +10,7 @@
 
   <artifactId>ridgeline-compatibility</artifactId>
   <name>Ridgeline :: compatibility</name>
-  <description>Fails the build if a program that was written against a release would break</description>
+  <description>Fails the build if a program that follows the manual of the last release breaks without an upgrade step</description>
 
   <dependencies>
     <!-- The only dependencies of the main code: run-class runs it with the CLI jar of any release, and compiles the launcher. -->

@@ -21,20 +21,27 @@ record Checkout(Path root) {
         return resolve("server/target/ridgeline-server.jar");
     }
 
-    /// {@return the folders of the modules that users compile against}
+    /// {@return the class path of a program that uses the client, the adapters or the SPI}
     List<Path> libraries() throws IOException {
         List<Path> modules =
                 new ArrayList<>(List.of(resolve("client"), resolve("spi"), resolve("spi-tck")));
-        for (Path pom : files(resolve("adapters"), "/pom.xml")) {
-            Path module = pom.resolveSibling("");
-            // Only Quarkus itself uses the deployment module of an extension.
-            if (Files.isDirectory(module.resolve("src/main/java"))
-                    && !module.endsWith("example")
-                    && !module.endsWith("deployment")) {
-                modules.add(module);
+        files(resolve("adapters"), "/pom.xml").forEach(pom -> modules.add(pom.resolveSibling("")));
+        // The CLI's jar has the libraries that the client needs.
+        return Stream.concat(
+                        modules.stream().map(module -> module.resolve("target/classes")),
+                        Stream.of(resolve("cli/target/ridgeline-cli.jar")))
+                .toList();
+    }
+
+    /// {@return the text of the dashboards and alert rules}
+    String dashboards() throws IOException {
+        StringBuilder text = new StringBuilder();
+        for (String folder : List.of("deploy/grafana", "deploy/prometheus")) {
+            for (Path file : files(resolve(folder), "")) {
+                text.append(Files.readString(file));
             }
         }
-        return modules;
+        return text.toString();
     }
 
     /// {@return the main Java sources of all modules in a folder}

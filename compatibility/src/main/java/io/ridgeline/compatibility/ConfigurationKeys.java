@@ -8,17 +8,14 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /// Describes the configuration keys of a node, its plugins and the adapters.
 ///
-/// A default is a restriction: it must not change, but it goes away when its key is retired.
+/// A default is a restriction: a build with another one breaks programs.
 final class ConfigurationKeys {
     private static final String ACCEPTED = "is accepted";
-    private static final Pattern NODE_KEY = Pattern.compile("ridgeline\\.\\S+(?= : )");
     private static final Pattern PROPERTY_LOOKUP =
             Pattern.compile("getProperty\\(\\s*\"(ridgeline\\.[^\"]+)\"");
 
@@ -45,37 +42,6 @@ final class ConfigurationKeys {
         Description description = new Description();
         defaults.forEach((key, value) -> describe(key, value, description));
         return description;
-    }
-
-    /// Describes the keys of a release that a node does not list, but still accepts.
-    static Description describeRetired(
-            Description release, SortedMap<String, String> defaults, Programs programs)
-            throws IOException, InterruptedException {
-        SortedSet<String> unlisted = new TreeSet<>();
-        for (String line : release.lines()) {
-            var key = NODE_KEY.matcher(line);
-            if (key.lookingAt() && !defaults.containsKey(key.group())) {
-                unlisted.add(key.group());
-            }
-        }
-        Description description = new Description();
-        if (unlisted.isEmpty()) {
-            return description;
-        }
-        boolean acceptsAll = accepts(programs, List.copyOf(unlisted));
-        for (String key : unlisted) {
-            if (acceptsAll || accepts(programs, List.of(key))) {
-                description.promise(key, ACCEPTED);
-            }
-        }
-        return description;
-    }
-
-    private static boolean accepts(Programs programs, List<String> keys)
-            throws IOException, InterruptedException {
-        List<String> arguments = new ArrayList<>(List.of("config", "show"));
-        keys.forEach(key -> arguments.add("-D" + key + "=1"));
-        return programs.server(arguments).exit() == 0;
     }
 
     static Description describeAdapters(Checkout checkout) throws IOException {

@@ -34,7 +34,8 @@ final class ConfigurationPage {
             sizes as `64K`, `16Mi`, `16MB` or `1.5G` (all powers of 1024), and switches as `true` or `false`.
 
             Files may be in UTF-8, or in UTF-16 with a byte order mark. A comment needs a line of its own: in `ridgeline.data=/srv/events # SSD`,
-            it is part of the folder's name. The node warns of such a value, and of one with quotes or a trailing space. Switches ignore all three.
+            it is part of the folder's name. The node warns of such a value, and of one with quotes or a trailing space, and creates no data folder
+            of such a name. Switches ignore all three.
 
             ## Variables of the `ridgeline` script
 

@@ -11,13 +11,14 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /// The facts that programs can rely on, as sorted lines of two kinds:
 ///
-/// - `SUBJECT : FACT` is a promise. Every later release must have it, too.
-/// - `SUBJECT ! FACT` is a restriction. A later release may drop it, but must not add one to a
-///   subject for which this release has a promise.
+/// - `SUBJECT : FACT` is a promise. A build that lacks it breaks programs.
+/// - `SUBJECT ! FACT` is a restriction. A build breaks programs if it adds one to a subject for
+///   which the release has a promise.
 final class Description {
     private static final String PROMISE = " : ";
     private static final String RESTRICTION = " ! ";
@@ -45,6 +46,10 @@ final class Description {
 
     void addAll(Description other) {
         lines.addAll(other.lines);
+    }
+
+    void retain(Predicate<String> isKept) {
+        lines.removeIf(isKept.negate());
     }
 
     List<String> lines() {

@@ -12,7 +12,6 @@ import java.nio.file.Path;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import javax.tools.JavaCompiler;
@@ -23,7 +22,6 @@ import javax.tools.ToolProvider;
 final class JavaSources {
     private final SortedMap<String, ClassTree> types = new TreeMap<>();
     private final IdentityHashMap<Tree, String> comments = new IdentityHashMap<>();
-    private final Map<String, String> packageComments = new TreeMap<>();
 
     JavaSources(List<Path> files) throws IOException {
         if (files.isEmpty()) {
@@ -45,10 +43,6 @@ final class JavaSources {
             for (CompilationUnitTree unit : task.parse()) {
                 TreePath path = new TreePath(unit);
                 String name = String.valueOf(unit.getPackageName());
-                if (unit.getSourceFile().getName().endsWith("package-info.java")) {
-                    packageComments.put(
-                            name, comment(trees, new TreePath(path, unit.getPackage())));
-                }
                 unit.getTypeDecls().forEach(type -> add(trees, path, type, name + "."));
             }
         }
@@ -77,14 +71,5 @@ final class JavaSources {
     /// {@return the Javadoc of a type or a member on one line; empty if it has none}
     String comment(Tree declaration) {
         return comments.getOrDefault(declaration, "");
-    }
-
-    String typeComment(String binaryName) {
-        ClassTree type = types.get(binaryName);
-        return type == null ? "" : comment(type);
-    }
-
-    String packageComment(String name) {
-        return packageComments.getOrDefault(name, "");
     }
 }

@@ -13,19 +13,13 @@ import java.io.IOException;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.ClassModel;
 import java.lang.classfile.MethodModel;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Locale;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /// Describes the gRPC API: its wire format, its JSON names, and the names and options that
 /// determine generated code.
 final class Protos {
     private final Description description = new Description();
-    private final List<String> unclassified = new ArrayList<>();
 
     /// Describes the protos of a checkout, whose generated classes are on the class path.
     static Protos of(Checkout checkout) throws IOException, ReflectiveOperationException {
@@ -35,11 +29,10 @@ final class Protos {
             if (type.methods().stream().anyMatch(Protos::returnsFileDescriptor)) {
                 FileDescriptor proto =
                         (FileDescriptor)
-                                Class.forName(Signatures.name(type.thisClass()))
+                                Class.forName(type.thisClass().asInternalName().replace('/', '.'))
                                         .getMethod("getDescriptor")
                                         .invoke(null);
-                Path source = checkout.resolve("api/src/main/proto/" + proto.getName());
-                protos.add(proto, Files.readString(source));
+                protos.add(proto);
             }
         }
         return protos;
@@ -54,13 +47,7 @@ final class Protos {
         return description;
     }
 
-    /// {@return the enums whose comments do not say whether they may grow}
-    List<String> unclassified() {
-        return List.copyOf(unclassified);
-    }
-
-    /// @param source the text of the file, for its comments
-    void add(FileDescriptor file, String source) {
+    void add(FileDescriptor file) {
         description.promise(file.getName(), "has the package " + file.getPackage());
         FileOptions options = file.getOptions();
         options.getAllFields()
@@ -74,12 +61,12 @@ final class Protos {
                                 options.getJavaPackage(),
                                 options.getJavaOuterClassname(),
                                 options.getJavaMultipleFiles()));
-        file.getMessageTypes().forEach(message -> describe(message, source));
-        file.getEnumTypes().forEach(type -> describe(type, source));
+        file.getMessageTypes().forEach(this::describe);
+        file.getEnumTypes().forEach(this::describe);
         file.getServices().forEach(this::describe);
     }
 
-    private void describe(Descriptor message, String source) {
+    private void describe(Descriptor message) {
         String name = message.getFullName();
         description.promise(name, "message in " + message.getFile().getName());
         for (FieldDescriptor field : message.getFields()) {
@@ -95,8 +82,8 @@ final class Protos {
                                     field.getJsonName(),
                                     oneof == null ? "" : ", in oneof " + oneof.getName()));
         }
-        message.getNestedTypes().forEach(nested -> describe(nested, source));
-        message.getEnumTypes().forEach(type -> describe(type, source));
+        message.getNestedTypes().forEach(this::describe);
+        message.getEnumTypes().forEach(this::describe);
     }
 
     private static String label(FieldDescriptor field) {
@@ -114,32 +101,12 @@ final class Protos {
         };
     }
 
-    private void describe(EnumDescriptor type, String source) {
+    private void describe(EnumDescriptor type) {
         String name = type.getFullName();
         description.promise(name, "enum in " + type.getFile().getName());
         for (EnumValueDescriptor value : type.getValues()) {
             description.promise(name, "value " + value.getNumber() + " is " + value.getName());
         }
-        Growth growth = Growth.statedIn(comment(type, source));
-        growth.describe(
-                name,
-                type.getValues().stream().map(EnumValueDescriptor::getName).toList(),
-                description);
-        if (growth == Growth.UNSTATED) {
-            unclassified.add(name);
-        }
-    }
-
-    private static String comment(EnumDescriptor type, String source) {
-        Descriptor parent = type.getContainingType();
-        int start = parent == null ? 0 : source.indexOf("message " + parent.getName() + " {");
-        String indent = parent == null ? "" : " +";
-        Matcher declaration =
-                Pattern.compile(
-                                "(?m)((?:^ *//.*\\n)*)^%senum %s \\{"
-                                        .formatted(indent, type.getName()))
-                        .matcher(source);
-        return declaration.find(Math.max(0, start)) ? declaration.group(1) : "";
     }
 
     private void describe(ServiceDescriptor service) {

@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
@@ -18,7 +17,7 @@ import java.util.concurrent.TimeoutException;
 /// way.
 ///
 /// The cluster has one node more than replicas, so that replicas can move. A new command needs a
-/// step here. Add steps, but do not change the command line of an existing one. Steps that run one
+/// step here. The last release's descriptions name a step by its command line. Steps that run one
 /// command in different states differ in `--timeout`, so that each has its own description.
 final class Scenario {
     /// The commands for which no step prints JSON, each with the reason and the substitute.
@@ -64,15 +63,9 @@ final class Scenario {
             runEvents();
             runSchemas();
             runBenchmarks();
-            if (transcript.has("group create")) {
-                runGroups();
-            }
-            if (transcript.has("group forward")) {
-                runWebhooks();
-            }
-            if (transcript.has("projection list")) {
-                runProjections(cluster);
-            }
+            runGroups();
+            runWebhooks();
+            runProjections(cluster);
             runMonitoring(cluster, management);
             runReplicas();
             runLayout();
@@ -82,9 +75,7 @@ final class Scenario {
             transcript.addOutput("start", cluster.nodeOutput());
         }
         runStorage();
-        if (transcript.has("user list")) {
-            runUsers();
-        }
+        runUsers();
     }
 
     private void runWebhooks() throws IOException, InterruptedException {
@@ -126,10 +117,10 @@ final class Scenario {
             transcript.set("servers", cluster.server(1));
             String login = " --server {servers} --token-file {folder}/setup/admin.token";
             run("user add shop --role writer --streams order-" + login);
-            run("user rotate shop --grace 1h" + login);
+            run("user rotate shop --grace 1h --yes" + login);
             run("user list" + login);
-            run("user remove shop" + login);
-            step("user remove nobody" + login).exitsWith(1).run();
+            run("user remove shop --yes" + login);
+            step("user remove nobody --yes" + login).exitsWith(1).run();
         }
     }
 
@@ -188,44 +179,32 @@ final class Scenario {
         run("streams");
         write("events.json", "{\"stream\":\"import-1\",\"type\":\"Imported\",\"data\":{}}\n");
         run("import {folder}/events.json");
-        if (transcript.has("trim")) {
-            write(
-                    "cloudevents.json",
-                    "{\"specversion\":\"1.0\",\"id\":\"1\",\"source\":\"shop\",\"type\":\"Sold\","
-                            + "\"subject\":\"cloud-1\",\"data\":{}}\n");
-            run("import {folder}/cloudevents.json --from cloudevents");
-        }
+        write(
+                "cloudevents.json",
+                "{\"specversion\":\"1.0\",\"id\":\"1\",\"source\":\"shop\",\"type\":\"Sold\","
+                        + "\"subject\":\"cloud-1\",\"data\":{}}\n");
+        run("import {folder}/cloudevents.json --from cloudevents");
         run("trim order-1 --keep-last 2 --yes");
-        if (transcript.has("erase")) {
-            run("append erased-1 --type Told --data 1");
-            run("erase --stream erased-1 --dry-run");
-            run("erase --stream erased-1 --yes --wait");
-        }
-        if (transcript.has("export")) {
-            run("export");
-        }
-        if (transcript.has("timer list")) {
-            run("timer set timed-1 payment --type PaymentDue --in 30d --tag shop=1");
-            run("timer set timed-1 reminder --type Reminded --at 2100-01-01T00:00:00Z");
-            run("timer list --stream timed-1");
-            run("timer cancel timed-1 payment --yes");
-            run("timer fire timed-1 reminder --yes");
-            run("timer resume");
-        }
-        if (transcript.has("retention set")) {
-            run("retention set order- --max-count 1 --max-age 90d --dry-run");
-            run("retention set sensor- --max-count 5 --max-age 90d --yes");
-            run("retention list");
-            run("retention remove sensor-");
-        }
-        if (transcript.has("retention resume")) {
-            run("retention resume");
-            run("schema resume");
-        }
+        run("append erased-1 --type Told --data 1");
+        run("erase --stream erased-1 --dry-run");
+        run("erase --stream erased-1 --yes --wait");
+        run("export");
+        run("timer set timed-1 payment --type PaymentDue --in 30d --tag shop=1");
+        run("timer set timed-1 reminder --type Reminded --at 2100-01-01T00:00:00Z");
+        run("timer list --stream timed-1");
+        run("timer cancel timed-1 payment --yes");
+        run("timer fire timed-1 reminder --yes");
+        run("timer resume");
+        run("retention set order- --max-count 1 --max-age 90d --dry-run");
+        run("retention set sensor- --max-count 5 --max-age 90d --yes");
+        run("retention list");
+        run("retention remove sensor-");
+        run("retention resume");
+        run("schema resume");
         Json appended = run("append poison-1 --type Poison --data 1");
         transcript.set(
                 "event", first(appended, ".partition") + ":0:" + first(appended, ".lastSequence"));
-        run("event skip {event} --reason unreadable");
+        run("event skip {event} --reason unreadable --yes");
         run("transaction list");
         run("transaction check");
     }
@@ -256,6 +235,9 @@ final class Scenario {
     private void runGroups() throws IOException, InterruptedException {
         String[] timed = {".checkpointTime", ".lagEvents", ".catchUpSeconds", ".problem"};
         step("group create audit --stream order-1 --from end").ignoring(timed).run();
+        run("group claim audit --owner shop --grant audit");
+        run("group grant audit mail");
+        run("group revoke audit mail");
         step("group pause audit").ignoring(timed).run();
         step("group resume audit").ignoring(timed).run();
         step("group reset audit --from start --yes").ignoring(".lagEvents").run();
@@ -289,14 +271,8 @@ final class Scenario {
     private void runProjections(DevCluster cluster) throws IOException, InterruptedException {
         String[] timed = {".checkpointTime", ".lagEvents", ".catchUpSeconds", ".problem"};
         step("group create orders.v1 --prefix order- --erasure-notices").ignoring(timed).run();
-        // By reflection, since this class is also compiled with the clients of earlier releases.
         try (RidgelineClient client = RidgelineClient.connect(cluster.server(1))) {
-            Object groups = RidgelineClient.class.getMethod("groups").invoke(client);
-            groups.getClass()
-                    .getMethod("setLabels", String.class, Map.class)
-                    .invoke(groups, "orders.v1", Map.of("projection", "orders"));
-        } catch (ReflectiveOperationException e) {
-            throw new IOException("cannot make a group that of a projection", e);
+            client.groups().setLabels("orders.v1", Map.of("projection", "orders"));
         }
         step("projection list").ignoring(timed).run();
         step("projection await-erasures").exitsWith(1).run();
@@ -324,7 +300,12 @@ final class Scenario {
                         "streams --events 1",
                         "mixed --rate 100",
                         "commands --callers 1 --warm-up 0 --rounds 1")) {
-            step("bench " + load + " --seconds 0.1 --streams 8").ignoring(".errorsByCode.").run();
+            step("bench "
+                            + load
+                            + " --seconds 0.1 --streams 8"
+                            + (load.equals("read") ? "" : " --yes"))
+                    .ignoring(".errorsByCode.")
+                    .run();
         }
     }
 
@@ -333,10 +314,7 @@ final class Scenario {
         // Some metrics exist only while there is a subscriber, or after a request between nodes.
         FutureTask<Json> subscriber =
                 new FutureTask<>(() ->
-                        transcript.has("subscribers")
-                                ? run(
-                                        "subscribe --stream wake-1 --from start --name projection --count 1")
-                                : Json.parse(""));
+                        run("subscribe --stream wake-1 --from start --name projection --count 1"));
         Thread.ofPlatform().daemon().start(subscriber);
         step("subscribers").awaiting(".name").ignoring(".position.").run();
         step("health")
@@ -351,31 +329,18 @@ final class Scenario {
         step("status").ignoring(".findings[]", ".warnings[]").run();
 
         routes.addAll(management.describeRoutes(cluster.managementPorts().getFirst()));
-        if (transcript.has("subscribers")) {
-            Await.until(
-                    () -> management.scrape(cluster.managementPorts()),
-                    scrape -> scrape.contains("subscriber=\"projection\""));
-        }
-        if (transcript.has("group create")) {
-            Await.until(
-                    () -> management.scrape(cluster.managementPorts()),
-                    scrape -> scrape.contains("group=\"billing\""));
-        }
+        Await.until(
+                () -> management.scrape(cluster.managementPorts()),
+                scrape -> scrape.contains("subscriber=\"projection\""));
+        Await.until(
+                () -> management.scrape(cluster.managementPorts()),
+                scrape -> scrape.contains("group=\"billing\""));
         // The first scrape registers the meters of the plugins.
         management.scrape(cluster.managementPorts());
-        Metrics.describeScrape(management.scrape(cluster.managementPorts()), dashboards(), metrics);
+        Metrics.describeScrape(
+                management.scrape(cluster.managementPorts()), checkout.dashboards(), metrics);
         run("append wake-1 --type Woken --data 1");
         awaitEnd(subscriber, "the subscriber");
-    }
-
-    private String dashboards() throws IOException {
-        StringBuilder text = new StringBuilder();
-        for (String folder : List.of("deploy/grafana", "deploy/prometheus")) {
-            for (Path file : Checkout.files(checkout.resolve(folder), "")) {
-                text.append(Files.readString(file));
-            }
-        }
-        return text.toString();
     }
 
     private void runReplicas() throws IOException, InterruptedException {
@@ -390,9 +355,7 @@ final class Scenario {
         step("partition transfer 0 --to {follower}").awaiting().run();
         step("partition sync 0 --node {coordinator}").awaiting().run();
         step("partition drain 0 --node {coordinator}").awaiting().run();
-        if (transcript.has("partition drain")) {
-            step("status --timeout 10s").awaiting(".findings[].node").ignoring(".warnings[]").run();
-        }
+        step("status --timeout 10s").awaiting(".findings[].node").ignoring(".warnings[]").run();
         step("partition return 0 --node {coordinator} --wait").awaiting().run();
         step("partition rebuild 0 --node {coordinator} --dry-run").awaiting().run();
     }
@@ -406,12 +369,10 @@ final class Scenario {
         step("node add n4 --dry-run").awaiting().run();
         step("node replace n3 --by n4 --dry-run").awaiting().run();
         step("partition split 3 --wait").awaiting().ignoring(".moves[]", ".remainingMoves[]").run();
-        if (transcript.has("partition split")) {
-            step("status --timeout 11s")
-                    .awaiting(".partitions[].children[]")
-                    .ignoring(".findings[]", ".warnings[]")
-                    .run();
-        }
+        step("status --timeout 11s")
+                .awaiting(".partitions[].children[]")
+                .ignoring(".findings[]", ".warnings[]")
+                .run();
     }
 
     private void runRecovery(DevCluster cluster) throws IOException, InterruptedException {
@@ -433,6 +394,7 @@ final class Scenario {
         step("storage verify --config cluster/n1/ridgeline.properties").ignoring(".notes[]").run();
         run("storage repair --config cluster/n1/ridgeline.properties --dry-run --partitions 1");
         run("storage repair --config cluster/n1/ridgeline.properties --dry-run --restored-copy");
+        run("storage repair --config cluster/n1/ridgeline.properties --yes");
     }
 
     private Json run(String line) throws IOException, InterruptedException {

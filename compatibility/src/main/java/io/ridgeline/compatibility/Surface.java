@@ -2,9 +2,8 @@ package io.ridgeline.compatibility;
 
 import java.util.Locale;
 
-/// The parts of Ridgeline that programs use. A release has one [Description] of each.
+/// The parts of Ridgeline that programs use, besides Java. A release has one [Description] of each.
 enum Surface {
-    JAVA_API,
     PROTOS,
     COMMANDS,
     JSON_OUTPUT,

@@ -15,8 +15,6 @@ import java.util.stream.Stream;
 /// The descriptions of all [Surface]s of a checkout, whose CLI is on the class path.
 final class Survey {
     private final Map<Surface, Description> descriptions = new EnumMap<>(Surface.class);
-    private final JavaApi javaApi;
-    private final Protos protos;
     private final CliCommands cli;
     private final ServerCommands server;
     private final SortedSet<String> cliNames = new TreeSet<>();
@@ -24,15 +22,10 @@ final class Survey {
     private final Transcript transcript;
 
     /// Describes a checkout, for which it runs a cluster.
-    ///
-    /// @param releases earlier releases, whose keys are tried in case they are retired
-    Survey(Checkout checkout, List<RecordedRelease> releases)
+    Survey(Checkout checkout)
             throws IOException, InterruptedException, ReflectiveOperationException {
         Stream.of(Surface.values()).forEach(each -> descriptions.put(each, new Description()));
-        javaApi = new JavaApi(checkout.libraries());
-        description(Surface.JAVA_API).addAll(javaApi.description());
-        protos = Protos.of(checkout);
-        description(Surface.PROTOS).addAll(protos.description());
+        description(Surface.PROTOS).addAll(Protos.of(checkout).description());
         cli = CliCommands.load();
         cli.leaves().forEach(command -> cliNames.add(CliCommands.words(command)));
         description(Surface.COMMANDS).addAll(cli.description());
@@ -45,11 +38,6 @@ final class Survey {
             Description keys = description(Surface.CONFIGURATION);
             keys.addAll(ConfigurationKeys.describeNode(defaults));
             keys.addAll(ConfigurationKeys.describeAdapters(checkout));
-            Description earlierKeys = new Description();
-            for (RecordedRelease release : releases) {
-                earlierKeys.addAll(release.read(Surface.CONFIGURATION));
-            }
-            keys.addAll(ConfigurationKeys.describeRetired(earlierKeys, defaults, programs));
 
             transcript = new Transcript(programs, cliNames, server.names());
             Scenario scenario = new Scenario(checkout, programs, transcript);
@@ -82,12 +70,6 @@ final class Survey {
     /// {@return the keys of a node with their defaults}
     SortedMap<String, String> defaults() {
         return defaults;
-    }
-
-    /// {@return the enums and sealed types that do not say whether they may grow}
-    List<String> unclassifiedTypes() {
-        return Stream.concat(javaApi.unclassified().stream(), protos.unclassified().stream())
-                .toList();
     }
 
     List<String> failedSteps() {

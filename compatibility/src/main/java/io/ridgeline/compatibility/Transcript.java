@@ -14,8 +14,8 @@ import java.util.stream.Stream;
 
 /// Runs commands with `--json`, and describes their exit codes and their output.
 ///
-/// The command line of a step is its subject in the descriptions, so a step that a release has
-/// recorded must keep its words. Placeholders such as `{folder}` stand for changing values.
+/// The command line of a step is its subject in the descriptions, so changing the words of a
+/// recorded step counts as a break. Placeholders such as `{folder}` stand for changing values.
 final class Transcript {
     private static final int USAGE = 2;
 
@@ -40,11 +40,6 @@ final class Transcript {
     /// Sets a placeholder. `servers` also names the nodes that the CLI connects to.
     synchronized void set(String placeholder, String value) {
         placeholders.put("{" + placeholder + "}", value);
-    }
-
-    /// {@return whether this release has a command}
-    boolean has(String command) {
-        return cliCommands.contains(command) || serverCommands.contains(command);
     }
 
     Step step(String line) {
@@ -125,7 +120,7 @@ final class Transcript {
                 .max(Comparator.comparingInt(String::length));
     }
 
-    /// One command line. It is skipped in a release that lacks the command.
+    /// One command line.
     final class Step {
         private final String line;
         private int expectedExit;
@@ -160,10 +155,11 @@ final class Transcript {
             return this;
         }
 
-        /// {@return the standard output; empty if the step was skipped or has failed}
+        /// {@return the standard output; empty if the step has failed}
         Json run() throws IOException, InterruptedException {
             Optional<String> command = command(line);
             if (command.isEmpty()) {
+                addFailure(line, new Programs.Result(USAGE, "", "there is no such command"));
                 return Json.parse("");
             }
             List<String> arguments = arguments(line);

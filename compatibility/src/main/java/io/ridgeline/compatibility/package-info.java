@@ -1,8 +1,7 @@
-/// Describes what programs can rely on in a built checkout, and compares that with the descriptions
-/// of earlier releases.
+/// Checks a build against what the manual of the last release shows, and generates the references
+/// of commands and keys.
 ///
-/// The code runs against every release, so it uses only the JDK, the libraries in the jar of the
-/// CLI, and the entry point of the CLI.
+/// `run-class` runs the code from its sources, so it uses only the JDK and the jar of the CLI.
 @NullMarked
 package io.ridgeline.compatibility;
 

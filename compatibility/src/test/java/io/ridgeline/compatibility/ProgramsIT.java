@@ -2,59 +2,44 @@ package io.ridgeline.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
-import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.TestInstance;
 
-/// Compares this build with every recorded release, and with the generated references.
+/// Compares this build with the manual of the last release, and with the generated references.
 @Tag("ci")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ProgramsIT {
     private static final String REGENERATE = "%s is outdated; run compatibility/write-references";
 
     private final Checkout checkout = new Checkout(Path.of(System.getProperty("ridgeline.root")));
-    private final List<RecordedRelease> releases;
+    private final IntendedBreaks intended;
     private final Survey survey;
 
     ProgramsIT() throws Exception {
-        releases = RecordedRelease.allIn(checkout.resolve("compatibility/programs"));
-        survey = new Survey(checkout, releases);
-    }
-
-    @TestFactory
-    Stream<DynamicTest> programsOfEveryReleaseKeepWorking() {
-        assertThat(releases).isNotEmpty();
-        return releases.stream()
-                .flatMap(release ->
-                        Stream.of(Surface.values())
-                                .map(surface ->
-                                        dynamicTest(
-                                                release.name() + " " + surface,
-                                                () -> requireCompatible(release, surface))));
-    }
-
-    private void requireCompatible(RecordedRelease release, Surface surface) throws IOException {
-        assertThat(release.read(surface).lines()).isNotEmpty();
-        requireNone(
-                release.problems(surface, survey.description(surface)),
-                "incompatible with compatibility/programs/%s/%s; keep the old form beside the new one"
-                        .formatted(release.name(), surface.fileName()));
+        intended = IntendedBreaks.parse(Files.readAllLines(checkout.resolve(IntendedBreaks.PATH)));
+        survey = new Survey(checkout);
     }
 
     @Test
-    void everyEnumAndSealedTypeSaysWhetherItMayGrow() {
+    void programsOfTheLastReleaseBreakOnlyAsIntended() throws IOException {
+        RecordedRelease release = new RecordedRelease(checkout.resolve("compatibility/programs"));
         requireNone(
-                survey.unclassifiedTypes(),
-                "the comments of these types must say either \"may grow\", with advice for callers,"
-                        + " or \"will not grow\"");
+                intended.differencesFrom(release.breaksIn(checkout, survey)),
+                "the last release's manual shows these; undo each break, or, if users gain from it, list it in "
+                        + IntendedBreaks.PATH);
+    }
+
+    @Test
+    void theChangelogHasTheStepForEachIntendedBreak() throws IOException {
+        requireNone(
+                intended.stepsMissingIn(Files.readString(checkout.resolve("CHANGELOG.md"))),
+                "add these steps to \"What you must do\" of the next release in CHANGELOG.md");
     }
 
     @Test

@@ -11,8 +11,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ProtosTest {
-    private static final String CLOSED = "// This enum will not grow.\nenum E {";
-    private static final String GROWING = "// This enum may\n// grow.\nenum E {";
     private static final String LAST_VALUE = "value { name: 'X' number: 0 }";
     private static final String FILE =
             """
@@ -22,17 +20,15 @@ class ProtosTest {
             service { name: 'S' method { name: 'Get' input_type: 'M' output_type: 'M' } }
             """;
 
-    private static Protos protos(String file, String source) throws Exception {
+    private static Protos protos(String file) throws Exception {
         Protos protos = new Protos();
         FileDescriptorProto proto = TextFormat.parse(file, FileDescriptorProto.class);
-        protos.add(FileDescriptor.buildFrom(proto, new FileDescriptor[0]), source);
+        protos.add(FileDescriptor.buildFrom(proto, new FileDescriptor[0]));
         return protos;
     }
 
-    private static List<String> breaks(String from, String to, String source) throws Exception {
-        return protos(FILE.replace(from, to), source)
-                .description()
-                .breaksSince(protos(FILE, source).description());
+    private static List<String> breaks(String from, String to) throws Exception {
+        return protos(FILE.replace(from, to)).description().breaksSince(protos(FILE).description());
     }
 
     @ParameterizedTest
@@ -56,27 +52,17 @@ class ProtosTest {
                     'a.proto' | 'b.proto'
                     """)
     void anIncompatibleChangeIsReported(String from, String to) throws Exception {
-        assertThat(breaks(from, to, GROWING)).isNotEmpty();
+        assertThat(breaks(from, to)).isNotEmpty();
     }
 
     @Test
     void aNewFieldPasses() throws Exception {
         String added = "name: 'M' field { name: 'c' number: 2 type: TYPE_BOOL }";
-        assertThat(breaks("name: 'M'", added, CLOSED)).isEmpty();
+        assertThat(breaks("name: 'M'", added)).isEmpty();
     }
 
     @Test
-    void onlyAGrowingEnumMayGetAValue() throws Exception {
-        String added = LAST_VALUE + " value { name: 'Y' number: 1 }";
-        assertThat(breaks(LAST_VALUE, added, GROWING)).isEmpty();
-        assertThat(breaks(LAST_VALUE, added, CLOSED))
-                .containsExactly("new restriction: p.E ! a switch must handle Y");
-    }
-
-    @Test
-    void anEnumMustSayWhetherItMayGrow() throws Exception {
-        assertThat(protos(FILE, "// It may grow.\nenum D {}\n\n// Kinds.\nenum E {").unclassified())
-                .containsExactly("p.E");
-        assertThat(protos(FILE, CLOSED).unclassified()).isEmpty();
+    void aNewValuePasses() throws Exception {
+        assertThat(breaks(LAST_VALUE, LAST_VALUE + " value { name: 'Y' number: 1 }")).isEmpty();
     }
 }
