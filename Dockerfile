@@ -24,7 +24,7 @@ COPY server/src/main/docker/healthcheck /opt/ridgeline/bin/
 
 FROM $JRE
 COPY --from=distribution /opt/ridgeline /opt/ridgeline
-RUN mkdir -m 755 /data && chown 10001:10001 /data
+RUN mkdir -m 700 /data && chown 10001:10001 /data
 ENV PATH="/opt/ridgeline/bin:$PATH" RIDGELINE_DATA=/data RIDGELINE_HOST=0.0.0.0
 WORKDIR /opt/ridgeline
 USER 10001:10001

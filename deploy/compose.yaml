@@ -1,4 +1,4 @@
-# Three nodes on one machine, with authentication; see docs/operating/containers.md.
+# Three nodes on one machine, with logins and TLS; see docs/operating/containers.md.
 #   docker build -t ridgeline . && docker compose -f deploy/compose.yaml up -d
 name: ridgeline
 
@@ -17,6 +17,12 @@ x-node: &node
 x-settings: &settings
   RIDGELINE_HEAP: 192m
   RIDGELINE_AUTH_USERS: /secrets/users.properties
+  RIDGELINE_TLS_CERTIFICATE: /secrets/tls.pem
+  RIDGELINE_TLS_KEY: /secrets/tls.pem
+  RIDGELINE_TLS_MESH: ${RIDGELINE_TLS_MESH:-false}
+  RIDGELINE_CONSOLE_CA: /secrets/ca.pem
+  # For commands that run in the container.
+  RIDGELINE_CA: /secrets/ca.pem
   RIDGELINE_TRANSPORT_TYPE: libp2p
   RIDGELINE_TOPOLOGY_TYPE: gossip
   RIDGELINE_TOPOLOGY_GOSSIP_CLUSTER_KEY_FILE: /secrets/cluster.key
@@ -24,7 +30,7 @@ x-settings: &settings
   RIDGELINE_TOPOLOGY_GOSSIP_SEEDS: n1:4002,n2:4002,n3:4002
 
 services:
-  # Creates the cluster key, and a user with its token, once.
+  # Creates the cluster key, a user with its token, and a certificate for localhost, once. The key of the authority is not kept.
   setup:
     image: ridgeline
     user: root
@@ -35,10 +41,16 @@ services:
     command:
       - |
         cd /secrets
-        if [ -e cluster.key ]; then exit; fi
         umask 077
-        ridgeline user add admin --role admin > admin.token
-        head -c 32 /dev/urandom | base64 > cluster.key
+        if [ ! -e cluster.key ]; then
+          ridgeline user add admin --role admin > admin.token
+          head -c 32 /dev/urandom | base64 > cluster.key
+        fi
+        if [ ! -e tls.pem ]; then
+          ridgeline cluster init --nodes all=localhost /tmp/new > /dev/null
+          cp /tmp/new/ca.pem /tmp/new/all/conf/tls.pem .
+          rm -r /tmp/new
+        fi
         chown 10001:10001 . *
 
   n1:

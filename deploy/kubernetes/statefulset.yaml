@@ -6,11 +6,12 @@ metadata:
     app.kubernetes.io/name: ridgeline
 spec:
   serviceName: ridgeline-nodes
-  # The founders of the cluster. After scaling up, run 'ridgeline node add'. Before scaling down, run
-  # 'ridgeline node remove --wait'.
+  # The founders of the cluster. Change the number with 'replicas' in your kustomization.yaml.
   replicas: 3
   # A cluster is founded when all founders are up.
   podManagementPolicy: Parallel
+  # Also lets a rollout that the policy has held back continue as soon as all pods are ready.
+  minReadySeconds: 5
   selector:
     matchLabels:
       app.kubernetes.io/name: ridgeline
@@ -32,13 +33,12 @@ spec:
           type: RuntimeDefault
       affinity:
         podAntiAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - topologyKey: kubernetes.io/hostname
+              labelSelector:
+                matchLabels:
+                  app.kubernetes.io/name: ridgeline
           preferredDuringSchedulingIgnoredDuringExecution:
-            - weight: 100
-              podAffinityTerm:
-                topologyKey: kubernetes.io/hostname
-                labelSelector:
-                  matchLabels:
-                    app.kubernetes.io/name: ridgeline
             - weight: 50
               podAffinityTerm:
                 topologyKey: topology.kubernetes.io/zone
@@ -79,6 +79,15 @@ spec:
               value: /dns/$(RIDGELINE_NODE).ridgeline-nodes.$(NAMESPACE).svc/tcp/4001
             - name: RIDGELINE_TOPOLOGY_GOSSIP_ADVERTISE_GOSSIP
               value: $(RIDGELINE_NODE).ridgeline-nodes.$(NAMESPACE).svc:4002
+            - name: RIDGELINE_TLS_CERTIFICATE
+              value: /etc/ridgeline-tls/tls.crt
+            - name: RIDGELINE_TLS_KEY
+              value: /etc/ridgeline-tls/tls.key
+            - name: RIDGELINE_CONSOLE_CA
+              value: /etc/ridgeline-tls/ca.crt
+            # For commands that run in the container.
+            - name: RIDGELINE_CA
+              value: /etc/ridgeline-tls/ca.crt
           ports:
             - name: grpc
               containerPort: 8080
@@ -94,17 +103,20 @@ spec:
             httpGet:
               path: /q/health/live
               port: management
+              scheme: HTTPS
             periodSeconds: 5
             failureThreshold: 120
           livenessProbe:
             httpGet:
               path: /q/health/live
               port: management
+              scheme: HTTPS
             timeoutSeconds: 5
           readinessProbe:
             httpGet:
               path: /q/health/ready
               port: management
+              scheme: HTTPS
             periodSeconds: 5
             timeoutSeconds: 5
           resources:
@@ -124,10 +136,17 @@ spec:
             - name: secrets
               mountPath: /etc/ridgeline
               readOnly: true
+            - name: tls
+              mountPath: /etc/ridgeline-tls
+              readOnly: true
       volumes:
         - name: secrets
           secret:
             secretName: ridgeline
+            defaultMode: 0440
+        - name: tls
+          secret:
+            secretName: ridgeline-tls
             defaultMode: 0440
   volumeClaimTemplates:
     - metadata:

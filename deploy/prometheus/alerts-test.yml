@@ -174,6 +174,24 @@ tests:
           - exp_labels: {code: POSITION_ROUNDED, severity: warning}
             exp_annotations: {summary: "A subscriber rounds its positions, and can miss events", runbook: "docs/operating/runbooks.md#ridgelinepositionrounded"}
   - interval: 1m
+    input_series: [{series: 'ridgeline_health_findings{code="PREFIX_WITH_STAR"}', values: 0x4 1x9}]
+    alert_rule_test:
+      - {alertname: RidgelinePrefixWithStar, eval_time: 4m, exp_alerts: []}
+      - alertname: RidgelinePrefixWithStar
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {code: PREFIX_WITH_STAR, severity: warning}
+            exp_annotations: {summary: "A group, rule or user probably covers no stream", runbook: "docs/operating/runbooks.md#ridgelineprefixwithstar"}
+  - interval: 1m
+    input_series: [{series: 'ridgeline_health_findings{code="GROUP_WITHOUT_OWNER"}', values: 0x4 1x9}]
+    alert_rule_test:
+      - {alertname: RidgelineGroupWithoutOwner, eval_time: 4m, exp_alerts: []}
+      - alertname: RidgelineGroupWithoutOwner
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {code: GROUP_WITHOUT_OWNER, severity: warning}
+            exp_annotations: {summary: "Any reader may join a consumer group", runbook: "docs/operating/runbooks.md#ridgelinegroupwithoutowner"}
+  - interval: 1m
     input_series: [{series: 'ridgeline_health_findings{code="USERS_FILE_INVALID"}', values: 0x4 1x9}]
     alert_rule_test:
       - {alertname: RidgelineUsersFileInvalid, eval_time: 9m, exp_alerts: []}
@@ -263,6 +281,15 @@ tests:
         exp_alerts:
           - exp_labels: {group: billing, severity: warning}
             exp_annotations: {summary: "A consumer group has stopped at a limit of parked streams", runbook: "docs/operating/runbooks.md#ridgelinegroupstopped"}
+  - interval: 1m
+    input_series: [{series: 'ridgeline_health_findings{code="GROUP_GAP"}', values: 0x4 1x9}]
+    alert_rule_test:
+      - {alertname: RidgelineGroupGap, eval_time: 4m, exp_alerts: []}
+      - alertname: RidgelineGroupGap
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {code: GROUP_GAP, severity: warning}
+            exp_annotations: {summary: "A consumer group has lost events to a forced trim", runbook: "docs/operating/runbooks.md#ridgelinegroupgap"}
   - interval: 1m
     input_series: [{series: 'ridgeline_health_findings{code="GROUP_MEMBER_BUSY"}', values: 0x4 1x9}]
     alert_rule_test:
@@ -357,3 +384,19 @@ tests:
         exp_alerts:
           - exp_labels: {job: a, severity: warning}
             exp_annotations: {summary: "The last backup is older than 26 hours", runbook: "docs/operating/runbooks.md#ridgelinebackupold"}
+      - {alertname: RidgelineBackupMissing, eval_time: 25h, exp_alerts: []}
+      - alertname: RidgelineBackupMissing
+        eval_time: 27h
+        exp_alerts:
+          - exp_labels: {job: b, severity: warning}
+            exp_annotations: {summary: "The cluster has never had a complete backup", runbook: "docs/operating/runbooks.md#ridgelinebackupmissing"}
+  - interval: 1m
+    # All targets vanish, as they do while all pods are pending.
+    input_series: [{series: 'ridgeline_sample_timestamp_seconds{job="ridgeline"}', values: 0+60x4 stale}]
+    alert_rule_test:
+      - {alertname: RidgelineMetricsAbsent, eval_time: 6m, exp_alerts: []}
+      - alertname: RidgelineMetricsAbsent
+        eval_time: 7m
+        exp_alerts:
+          - exp_labels: {job: ridgeline, severity: critical}
+            exp_annotations: {summary: "Prometheus has no data from any node", runbook: "docs/operating/runbooks.md#ridgelinemetricsabsent"}

@@ -9,6 +9,13 @@ groups:
         annotations:
           summary: Prometheus cannot scrape the node
           runbook: docs/operating/runbooks.md#ridgelinenodedown
+      - alert: RidgelineMetricsAbsent
+        expr: absent(ridgeline_sample_timestamp_seconds{job="ridgeline"})
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: Prometheus has no data from any node
+          runbook: docs/operating/runbooks.md#ridgelinemetricsabsent
       - alert: RidgelineMonitoringStale
         expr: time() - ridgeline_sample_timestamp_seconds > 60
         for: 1m
@@ -124,6 +131,12 @@ groups:
         annotations:
           summary: A consumer group has stopped at a limit of parked streams
           runbook: docs/operating/runbooks.md#ridgelinegroupstopped
+      - alert: RidgelineGroupGap
+        expr: ridgeline_health_findings{code="GROUP_GAP"} > 0
+        labels: {severity: warning}
+        annotations:
+          summary: A consumer group has lost events to a forced trim
+          runbook: docs/operating/runbooks.md#ridgelinegroupgap
       - alert: RidgelineGroupMemberBusy
         expr: ridgeline_health_findings{code="GROUP_MEMBER_BUSY"} > 0
         for: 5m
@@ -205,6 +218,18 @@ groups:
         annotations:
           summary: A subscriber rounds its positions, and can miss events
           runbook: docs/operating/runbooks.md#ridgelinepositionrounded
+      - alert: RidgelinePrefixWithStar
+        expr: ridgeline_health_findings{code="PREFIX_WITH_STAR"} > 0
+        labels: {severity: warning}
+        annotations:
+          summary: A group, rule or user probably covers no stream
+          runbook: docs/operating/runbooks.md#ridgelineprefixwithstar
+      - alert: RidgelineGroupWithoutOwner
+        expr: ridgeline_health_findings{code="GROUP_WITHOUT_OWNER"} > 0
+        labels: {severity: warning}
+        annotations:
+          summary: Any reader may join a consumer group
+          runbook: docs/operating/runbooks.md#ridgelinegroupwithoutowner
       - alert: RidgelineUsersFileInvalid
         expr: ridgeline_health_findings{code="USERS_FILE_INVALID"} > 0
         for: 5m
@@ -268,3 +293,10 @@ groups:
         annotations:
           summary: The last backup is older than 26 hours
           runbook: docs/operating/runbooks.md#ridgelinebackupold
+      - alert: RidgelineBackupMissing
+        expr: max by (job) (max_over_time(ridgeline_backup_timestamp_seconds[1h])) == 0
+        for: 26h
+        labels: {severity: warning}
+        annotations:
+          summary: The cluster has never had a complete backup
+          runbook: docs/operating/runbooks.md#ridgelinebackupmissing

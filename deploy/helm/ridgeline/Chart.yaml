@@ -4,4 +4,4 @@ description: A distributed event store
 type: application
 version: 0.5.0
 appVersion: "0.5.0"
-kubeVersion: ">=1.25.0-0"
+kubeVersion: ">=1.30.0-0"

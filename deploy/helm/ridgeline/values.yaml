@@ -7,7 +7,10 @@ image:
   # The names of Secrets for the registry.
   pullSecrets: []
 
-# Install with 3. After raising it, run 'ridgeline node add'. Before lowering it, run 'ridgeline node remove --wait'.
+# The name of the resources. The default is the name of the release, or RELEASE-ridgeline in a subchart.
+fullnameOverride: ""
+
+# Install with 3. After raising it, run 'ridgeline node add'. Before lowering it, remove the nodes from the cluster.
 nodes: 3
 
 # The size of each node.
@@ -22,12 +25,15 @@ storage:
   # The default is that of the Kubernetes cluster.
   className: ""
 
-# Whether two nodes may share a machine if there is no other: preferred, or required.
-spread: preferred
+# Leaves out the admission policy, which needs rights in the whole Kubernetes cluster. An upgrade then replaces no pod by itself.
+manualRollout: false
+
+# A machine for each node: required, or only preferred.
+spread: required
 nodeSelector: {}
 tolerations: []
 
-# The Secret with cluster.key and users.properties. The default is the name of the release.
+# The Secret with cluster.key and users.properties. The default is the name of the resources.
 secret: ""
 
 logins:
@@ -39,8 +45,10 @@ logins:
     audience: ridgeline
 
 tls:
-  # A Secret with tls.crt, tls.key and ca.crt. Without it, the connections of clients are not encrypted.
+  # A Secret with tls.crt, tls.key and ca.crt. The default is NAME-tls, or none with a mesh.
   secret: ""
+  # Whether the nodes accept connections without TLS, because a service mesh encrypts them or the clients are moving to TLS.
+  mesh: false
 
 # A PodMonitor and the alert rules, for the Prometheus Operator.
 monitoring:
@@ -61,8 +69,12 @@ backup:
   # Set one of these: s3://BUCKET/PREFIX, or the name of an existing PersistentVolumeClaim.
   s3: ""
   claim: ""
-  # A Secret with variables: RIDGELINE_TOKEN of an admin, and if needed RIDGELINE_BACKUP_KEY and those of AWS.
+  # A Secret with variables: RIDGELINE_TOKEN of an admin, RIDGELINE_BACKUP_KEY, and if needed those of AWS.
   secret: ""
+  # Whether backups may go to S3 without a key.
+  unencrypted: false
+  # The time after which a job is ended, so that the next one can run.
+  timeoutHours: 23
   # An existing service account, for a role in AWS.
   serviceAccount: ""
   memory: 2Gi

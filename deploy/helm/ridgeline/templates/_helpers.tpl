@@ -1,6 +1,21 @@
+{{/* The name of the resources. A parent chart has the name of the release for its own. */}}
+{{- define "ridgeline.name" -}}
+{{ .Values.fullnameOverride | default (contains "/charts/" .Template.BasePath | ternary (printf "%s-%s" .Release.Name .Chart.Name) .Release.Name) }}
+{{- end }}
+
+{{/* Policies belong to no namespace, so their names must have it. */}}
+{{- define "ridgeline.policy" -}}
+{{ include "ridgeline.name" . }}-majority.{{ .Release.Namespace }}
+{{- end }}
+
+{{/* The Secret with the certificate; empty without one. */}}
+{{- define "ridgeline.tlsSecret" -}}
+{{ .Values.tls.secret | default (empty .Values.tls.mesh | ternary (printf "%s-tls" (include "ridgeline.name" .)) "") }}
+{{- end }}
+
 {{/* The same label as in deploy/kubernetes, if the release is named ridgeline. */}}
 {{- define "ridgeline.label" -}}
-app.kubernetes.io/name: {{ .Release.Name | quote }}
+app.kubernetes.io/name: {{ include "ridgeline.name" . | quote }}
 {{- end }}
 
 {{- define "ridgeline.image" -}}

@@ -1,12 +1,20 @@
+{{- $tls := include "ridgeline.tlsSecret" . }}
 {{- with .Values.backup }}
 {{- if .enabled }}
 {{- if eq (empty .s3) (empty .claim) }}
 {{- fail "backup.enabled needs either backup.s3 or backup.claim" }}
 {{- end }}
+{{- if and .s3 .secret (not .unencrypted) }}
+{{- with lookup "v1" "Secret" $.Release.Namespace .secret }}
+{{- if not (dig "data" "RIDGELINE_BACKUP_KEY" "" .) }}
+{{- fail "backup.s3 needs RIDGELINE_BACKUP_KEY in backup.secret, or backup.unencrypted=true" }}
+{{- end }}
+{{- end }}
+{{- end }}
 apiVersion: batch/v1
 kind: CronJob
 metadata:
-  name: {{ $.Release.Name }}-backup
+  name: {{ include "ridgeline.name" $ }}-backup
   labels:
     {{ include "ridgeline.label" $ }}
 spec:
@@ -15,11 +23,13 @@ spec:
   jobTemplate:
     spec:
       backoffLimit: 2
+      # Otherwise a pod that never starts would block all later backups.
+      activeDeadlineSeconds: {{ mul (.timeoutHours | default 23) 3600 }}
       template:
         metadata:
           labels:
             # The services must not select this pod.
-            app.kubernetes.io/name: {{ $.Release.Name }}-backup
+            app.kubernetes.io/name: {{ include "ridgeline.name" $ }}-backup
         spec:
           {{- include "ridgeline.pod" $ | nindent 10 }}
           restartPolicy: Never
@@ -33,7 +43,7 @@ spec:
               args:
                 - |
                   if [ "`date -u +%u`" = "$FULL_ON_WEEKDAY" ]; then set -- --full; fi
-                  ridgeline backup create "$FOLDER" "$@"
+                  ridgeline backup create "$FOLDER" "$@"{{ if .unencrypted }} --unencrypted{{ end }}
                   ridgeline backup verify "$FOLDER"
                   ridgeline backup prune "$FOLDER" --keep "$KEEP" --yes
               envFrom:
@@ -47,8 +57,8 @@ spec:
                 - name: KEEP
                   value: {{ .keep | quote }}
                 - name: RIDGELINE_SERVER
-                  value: {{ $.Release.Name }}:8080
-                {{- if $.Values.tls.secret }}
+                  value: {{ include "ridgeline.name" $ }}:8080
+                {{- if $tls }}
                 - name: RIDGELINE_CA
                   value: /etc/ridgeline-tls/ca.crt
                 {{- end }}
@@ -66,7 +76,7 @@ spec:
                 - name: backups
                   mountPath: /backups
                 {{- end }}
-                {{- if $.Values.tls.secret }}
+                {{- if $tls }}
                 - name: tls
                   mountPath: /etc/ridgeline-tls
                   readOnly: true
@@ -79,7 +89,7 @@ spec:
               persistentVolumeClaim:
                 claimName: {{ . | quote }}
             {{- end }}
-            {{- with $.Values.tls.secret }}
+            {{- with $tls }}
             - name: tls
               secret:
                 secretName: {{ . | quote }}

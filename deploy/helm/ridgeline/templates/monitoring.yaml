@@ -1,8 +1,9 @@
+{{- $tls := include "ridgeline.tlsSecret" . }}
 {{- if .Values.monitoring.enabled }}
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ include "ridgeline.name" . }}
   labels: {{- merge (include "ridgeline.label" . | fromYaml) .Values.monitoring.labels | toYaml | nindent 4 }}
 spec:
   selector:
@@ -16,14 +17,14 @@ spec:
         credentials:
           name: {{ required "monitoring.enabled needs monitoring.tokenSecret" .Values.monitoring.tokenSecret | quote }}
           key: token
-      {{- if .Values.tls.secret }}
+      {{- if $tls }}
       scheme: https
       tlsConfig:
         # Prometheus connects to the address of each pod, which the certificate does not name.
-        serverName: {{ .Release.Name }}.{{ .Release.Namespace }}.svc
+        serverName: {{ include "ridgeline.name" . }}.{{ .Release.Namespace }}.svc
         ca:
           secret:
-            name: {{ .Values.tls.secret | quote }}
+            name: {{ $tls | quote }}
             key: ca.crt
       {{- end }}
       # The alert rules and the dashboard expect this job.
@@ -34,7 +35,7 @@ spec:
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ include "ridgeline.name" . }}
   labels: {{- merge (include "ridgeline.label" . | fromYaml) .Values.monitoring.labels | toYaml | nindent 4 }}
-spec: {{- .Files.Get "alerts.yml" | required "the chart lacks alerts.yml, a link to deploy/prometheus/alerts.yml" | nindent 2 }}
+spec: {{- .Files.Get "alerts.yml" | nindent 2 }}
 {{- end }}

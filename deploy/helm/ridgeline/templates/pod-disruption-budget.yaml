@@ -2,7 +2,7 @@
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ include "ridgeline.name" . }}
   labels:
     {{ include "ridgeline.label" . }}
 spec:

@@ -2,7 +2,7 @@
 apiVersion: v1
 kind: Service
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ include "ridgeline.name" . }}
   labels:
     {{ include "ridgeline.label" . }}
 spec:
@@ -17,7 +17,7 @@ spec:
 apiVersion: v1
 kind: Service
 metadata:
-  name: {{ .Release.Name }}-nodes
+  name: {{ include "ridgeline.name" . }}-nodes
   labels:
     {{ include "ridgeline.label" . }}
 spec:

@@ -1,4 +1,5 @@
-{{- $name := .Release.Name }}
+{{- $tls := include "ridgeline.tlsSecret" . }}
+{{- $name := include "ridgeline.name" . }}
 {{- $secret := .Values.secret | default $name }}
 {{- $memory := add (mul 2 .Values.heapMiB) 128 .Values.cacheMiB }}
 {{- /* Lookups find nothing in "helm template", which cannot tell a new cluster from a running one. */}}
@@ -18,6 +19,12 @@ spec:
   replicas: {{ int .Values.nodes }}
   # A cluster is founded when all founders are up.
   podManagementPolicy: Parallel
+  # Also lets a rollout that the policy has held back continue as soon as all pods are ready.
+  minReadySeconds: 5
+  {{- if .Values.manualRollout }}
+  updateStrategy:
+    type: OnDelete
+  {{- end }}
   selector:
     matchLabels:
       {{ include "ridgeline.label" . }}
@@ -41,8 +48,10 @@ spec:
             - {{- include "ridgeline.antiAffinityTerm" (list . "kubernetes.io/hostname") | nindent 14 }}
           {{- end }}
           preferredDuringSchedulingIgnoredDuringExecution:
+            {{- if eq .Values.spread "preferred" }}
             - weight: 100
               podAffinityTerm: {{- include "ridgeline.antiAffinityTerm" (list . "kubernetes.io/hostname") | nindent 16 }}
+            {{- end }}
             - weight: 50
               podAffinityTerm: {{- include "ridgeline.antiAffinityTerm" (list . "topology.kubernetes.io/zone") | nindent 16 }}
       containers:
@@ -78,7 +87,7 @@ spec:
               value: /dns/$(RIDGELINE_NODE).{{ $name }}-nodes.$(NAMESPACE).svc/tcp/4001
             - name: RIDGELINE_TOPOLOGY_GOSSIP_ADVERTISE_GOSSIP
               value: $(RIDGELINE_NODE).{{ $name }}-nodes.$(NAMESPACE).svc:4002
-            {{- if .Values.tls.secret }}
+            {{- if $tls }}
             - name: RIDGELINE_TLS_CERTIFICATE
               value: /etc/ridgeline-tls/tls.crt
             - name: RIDGELINE_TLS_KEY
@@ -88,6 +97,10 @@ spec:
             # For commands that run in the container.
             - name: RIDGELINE_CA
               value: /etc/ridgeline-tls/ca.crt
+            {{- end }}
+            {{- if .Values.tls.mesh }}
+            - name: RIDGELINE_TLS_MESH
+              value: "true"
             {{- end }}
             {{- with .Values.logins.jwt }}
             {{- if or .issuer .keys }}
@@ -119,7 +132,7 @@ spec:
             httpGet:
               path: /q/health/live
               port: management
-              {{- if .Values.tls.secret }}
+              {{- if $tls }}
               scheme: HTTPS
               {{- end }}
             periodSeconds: 5
@@ -128,7 +141,7 @@ spec:
             httpGet:
               path: /q/health/live
               port: management
-              {{- if .Values.tls.secret }}
+              {{- if $tls }}
               scheme: HTTPS
               {{- end }}
             timeoutSeconds: 5
@@ -136,7 +149,7 @@ spec:
             httpGet:
               path: /q/health/ready
               port: management
-              {{- if .Values.tls.secret }}
+              {{- if $tls }}
               scheme: HTTPS
               {{- end }}
             periodSeconds: 5
@@ -154,7 +167,7 @@ spec:
             - name: secrets
               mountPath: /etc/ridgeline
               readOnly: true
-            {{- if .Values.tls.secret }}
+            {{- if $tls }}
             - name: tls
               mountPath: /etc/ridgeline-tls
               readOnly: true
@@ -164,7 +177,7 @@ spec:
           secret:
             secretName: {{ $secret | quote }}
             defaultMode: 0440
-        {{- with .Values.tls.secret }}
+        {{- with $tls }}
         - name: tls
           secret:
             secretName: {{ . | quote }}

@@ -22,6 +22,19 @@ public record GroupPause(GroupStatus group, boolean pauses, boolean changes)
         return new GroupPause(change.status(), pauses, change.isChanged());
     }
 
+    /// Resumes a group, and accepts the events that it has lost.
+    public static GroupPause acceptGap(OperationContext context, String name) {
+        if (context.dryRun()) {
+            GroupStatus group = context.groups().status(name);
+            return new GroupPause(
+                    group,
+                    false,
+                    !group.gap().isEmpty() || group.state() == GroupStatus.State.PAUSED);
+        }
+        GroupChange change = context.groups().acceptGap(name);
+        return new GroupPause(change.status(), false, change.isChanged());
+    }
+
     @Override
     public String describe() {
         String effect;
@@ -34,6 +47,12 @@ public record GroupPause(GroupStatus group, boolean pauses, boolean changes)
             effect = "stays stopped until a parked stream is retried or skipped";
         } else {
             effect = changes ? "delivers events again" : "is not paused";
+        }
+        if (!pauses && !group.gap().isEmpty()) {
+            effect +=
+                    "; it has a gap until 'ridgeline group resume "
+                            + group.name()
+                            + " --accept-gap'";
         }
         return "group " + group.name() + " " + effect;
     }

@@ -3,6 +3,7 @@ package io.ridgeline.admin;
 import io.ridgeline.client.ClusterHealth;
 import io.ridgeline.client.Erasures;
 import io.ridgeline.client.Groups;
+import io.ridgeline.client.Monitoring;
 import io.ridgeline.client.Operations;
 import io.ridgeline.client.QuorumRecovery;
 import io.ridgeline.client.RidgelineClient;
@@ -33,6 +34,10 @@ public final class OperationContext {
 
     Operations operations() {
         return client.operations();
+    }
+
+    Monitoring monitoring() {
+        return client.monitoring();
     }
 
     Erasures erasures() {

@@ -33,6 +33,7 @@ class CommandsTest {
 
     CommandsTest() {
         FakeServer.cluster(List.of(server), List.of(Set.of(0, 1, 2, 3)));
+        server.offerOrder();
     }
 
     @AfterEach
@@ -304,7 +305,6 @@ class CommandsTest {
         private static final List<String> STREAMS = List.of("a", "b", "c", "d", "e");
 
         Order() {
-            server.offerOrder();
             STREAMS.forEach(stream -> store.append(stream, "T", 1));
         }
 
@@ -334,7 +334,7 @@ class CommandsTest {
 
         @Test
         void continuesFromThePrintedCheckpoint() {
-            String note = run("read", "--all", "--ordered", "--limit", "2").err().strip();
+            String note = run("read", "--all", "--limit", "2").err().strip();
             assertThat(note).startsWith("continue with --from-checkpoint ");
             String checkpoint = note.substring(note.lastIndexOf(' ') + 1);
             assertThat(
@@ -352,19 +352,19 @@ class CommandsTest {
         void continuesFromAFileThatHasAPositionOrACheckpoint() {
             String file = "--checkpoint-file=" + folder.resolve("place");
             String out =
-                    good("subscribe", "--all", file, "--count", "1")
-                            + good("subscribe", "--all", "--ordered", file, "--count", "2")
-                            + good("subscribe", "--all", "--ordered", file, "--until-live");
+                    good("subscribe", "--all", "--no-ordered", file, "--count", "1")
+                            + good("subscribe", "--all", file, "--count", "2")
+                            + good("subscribe", "--all", file, "--until-live");
             assertThat(streams(out)).isEqualTo(STREAMS);
-            assertThat(bad(1, "subscribe", "--all", file)).contains("give these options again");
+            assertThat(bad(1, "subscribe", "--all", "--no-ordered", file))
+                    .contains("without --no-ordered");
         }
 
         @Test
         void warnsOfAStalledPartition() throws Exception {
             server.stall(List.of(2));
             CompletableFuture<CommandRun> running =
-                    CompletableFuture.supplyAsync(
-                            () -> run("subscribe", "--all", "--ordered", "--count", "1"));
+                    CompletableFuture.supplyAsync(() -> run("subscribe", "--all", "--count", "1"));
             Awaitility.await().until(() -> server.stallsSent() > 0);
             server.stall(List.of());
             store.append("f", "T", 1);
@@ -440,7 +440,7 @@ class CommandsTest {
 
         @Test
         void skipAnEvent() {
-            String[] skip = {"event", "skip", "3:1:1234", "--reason", "too big"};
+            String[] skip = {"event", "skip", "3:1:1234", "--reason", "too big", "--yes"};
             assertThat(good(skip)).isEqualTo("{\"partition\":3,\"history\":1,\"sequence\":1234}\n");
             assertThat(run(skip).out()).isEqualTo("skipped: 3:1:1234\n");
             assertThat(server.commands())
@@ -452,6 +452,31 @@ class CommandsTest {
                                     .setSequence(1234)
                                     .setReason("too big")
                                     .build());
+        }
+
+        @Test
+        void aSkipAndABenchmarkChangeNothingWithoutConsent() {
+            for (String[] command :
+                    new String[][] {
+                        {"event", "skip", "3:1:1234", "--reason", "r"}, {"bench", "append"}
+                    }) {
+                assertThat(bad(2, command)).contains("add --yes");
+                assertThat(
+                                CommandRun.of(
+                                                server.address(),
+                                                "n\n",
+                                                Set.of("in", "out", "err"),
+                                                command)
+                                        .err())
+                        .contains("Really", "nothing was changed");
+            }
+            assertThat(run("bench", "append", "--dry-run").out())
+                    .startsWith("dry run: would append")
+                    .contains(server.address());
+            assertThat(run("upgrade", "finish", "--dry-run").out())
+                    .startsWith("dry run: would finish");
+            assertThat(server.commands()).isEmpty();
+            assertThat(store.size()).isZero();
         }
 
         @Test
@@ -480,7 +505,7 @@ class CommandsTest {
             assertThat(partly.out()).isEqualTo("not finished: partition 2: n2 is down; start it\n");
             assertThat(run(CommandRun.json("upgrade", "finish", "--yes")).out())
                     .isEqualTo(
-                            "{\"finished\":false,\"unfinished\":[{\"partition\":2,\"error\":\"COMMAND_REFUSED\",\"message\":\"n2 is down; start it\"}]}\n");
+                            "{\"finished\":false,\"schemaMismatches\":[],\"silentNodes\":[],\"unfinished\":[{\"partition\":2,\"error\":\"COMMAND_REFUSED\",\"message\":\"n2 is down; start it\"}]}\n");
             refuse(-1);
             assertThat(run("upgrade", "finish", "--yes").out())
                     .isEqualTo("finished: all logs use the newest version\n");
@@ -489,7 +514,8 @@ class CommandsTest {
             assertThat(run("upgrade", "finish").out())
                     .isEqualTo("nothing to do: all logs use the newest version\n");
             assertThat(good("upgrade", "finish"))
-                    .isEqualTo("{\"finished\":true,\"unfinished\":[]}\n");
+                    .isEqualTo(
+                            "{\"finished\":true,\"schemaMismatches\":[],\"silentNodes\":[],\"unfinished\":[]}\n");
             assertThat(server.commands()).hasSize(before);
         }
 
@@ -502,7 +528,7 @@ class CommandsTest {
                 CommandRun run =
                         CommandRun.of(server.address(), answer, terminals, "upgrade", "finish");
                 assertThat(run.exit()).isOne();
-                assertThat(run.err()).contains("cannot go back", "Nothing was changed");
+                assertThat(run.err()).contains("cannot go back", "nothing was changed");
             }
             assertThat(server.commands()).isEmpty();
             CommandRun run = CommandRun.of(server.address(), "Y\n", terminals, "upgrade", "finish");
@@ -515,9 +541,18 @@ class CommandsTest {
     class Bench {
         @Test
         void reportsThroughputAndLatency() {
-            for (String what : List.of("append", "bulk", "read")) {
+            for (String what : List.of("append", "read", "bulk")) {
                 String out =
-                        good("bench", what, "--callers", "3", "--batch", "10", "--seconds", "1.5");
+                        good(
+                                "bench",
+                                what,
+                                "--yes",
+                                "--callers",
+                                "3",
+                                "--batch",
+                                "10",
+                                "--seconds",
+                                "1.5");
                 assertThat(out)
                         .matches(
                                 "\\{\"perSecond\":[0-9.E]+,\"p50Micros\":[0-9]+,\"p99Micros\":[0-9]+,\"p999Micros\":[0-9]+,\"maxMicros\":[0-9]+,\"errors\":0}\n")
@@ -531,7 +566,7 @@ class CommandsTest {
         void sendsAtAFixedRate() {
             for (String what : List.of("append", "bulk")) {
                 String[] command = {
-                    "bench", what, "--rate", "200", "--batch", "10", "--seconds", "0.5"
+                    "bench", what, "--yes", "--rate", "200", "--batch", "10", "--seconds", "0.5"
                 };
                 assertThat(good(command))
                         .matches(
@@ -545,6 +580,7 @@ class CommandsTest {
             String[] command = {
                 "bench",
                 "commands",
+                "--yes",
                 "--callers",
                 "2",
                 "--streams",
@@ -571,7 +607,14 @@ class CommandsTest {
                                                     "\"cached\":true,\"callers\":2,\"eventsPerLoad\":0}"));
             assertThat(store.size()).isGreaterThanOrEqualTo(12);
             assertThat(run(command).out()).contains("commands/s", "loaded", "cached");
-            assertThat(run("bench", "commands", "--postgres", "postgres://ann:secret@host").err())
+            assertThat(
+                            run(
+                                            "bench",
+                                            "commands",
+                                            "--yes",
+                                            "--postgres",
+                                            "postgres://ann:secret@host")
+                                    .err())
                     .contains("is not a URL like")
                     .doesNotContain("secret");
         }
@@ -579,7 +622,7 @@ class CommandsTest {
         @Test
         void readsTheStreamsOfAnEarlierRun() {
             String[] command = {
-                "bench", "streams", "--streams", "3", "--events", "4", "--seconds", "0.3"
+                "bench", "streams", "--yes", "--streams", "3", "--events", "4", "--seconds", "0.3"
             };
             assertThat(good(command))
                     .matches(

@@ -121,6 +121,8 @@ class CopyProperties {
         try (FakeServer from = new FakeServer(new InMemoryEventStore(), "from");
                 FakeServer to = new FakeServer(new InMemoryEventStore(), "to")) {
             fill(from, new SplittableRandom(seed));
+            from.offerOrder();
+            to.offerOrder();
             CommandRun read =
                     CommandRun.of(from.address(), "", Set.of(), "read", "--all", "--json");
             assertThat(read.exit()).as(read.err()).isZero();
@@ -130,7 +132,7 @@ class CopyProperties {
                 assertThat(events(to.store())).isEqualTo(events(from.store()));
             }
             CommandRun again = CommandRun.of(to.address(), "", Set.of(), "read", "--all", "--json");
-            assertThat(lines(again)).containsExactlyInAnyOrderElementsOf(lines(read));
+            assertThat(lines(again)).containsExactlyElementsOf(lines(read));
         }
     }
 }

@@ -71,8 +71,12 @@ class ImportRecoveryTest {
         // Both are in flight before either is answered.
         server.hold();
         CompletableFuture<CommandRun> running =
-                CompletableFuture.supplyAsync(
-                        () -> load(line("fast", "T") + line("slow", "T"), "--timeout", "60s"));
+                CompletableFuture.supplyAsync(() ->
+                        load(
+                                line("fast", "T") + line("slow", "T"),
+                                "--unordered",
+                                "--timeout",
+                                "60s"));
         Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> !isFirst.get());
         server.release();
 
@@ -103,6 +107,21 @@ class ImportRecoveryTest {
                         "1 of 2 events that were read",
                         "safe to repeat",
                         "--timeout");
+    }
+
+    /// A takeover loses the transaction of `lost`, and keeps the next one.
+    @Test
+    void anEventThatOvertakesAnotherFailsTheImportUnlessItIsSequential() {
+        AtomicBoolean isFirst = new AtomicBoolean(true);
+        server.loseInOrder(request -> stream(request).equals("lost") && isFirst.getAndSet(false));
+        String lines = line("first", "T") + line("lost", "T") + line("kept", "T");
+
+        assertThat(load(lines.replace("T", "U"), "--sequential").exit()).isZero();
+        CommandRun run = load(lines);
+
+        assertThat(run.exit()).isOne();
+        assertThat(run.err()).contains("IMPORT_REORDERED", "line 3", "--sequential");
+        assertThat(store.size()).isEqualTo(6);
     }
 
     @Test

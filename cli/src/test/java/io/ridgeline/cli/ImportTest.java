@@ -67,7 +67,7 @@ class ImportTest {
             assertThat(first.out())
                     .as(first.err())
                     .matches(
-                            "\\{\"events\":2500,\"transactions\":7,\"duplicates\":0,\"seconds\":[0-9.]+,\"expected\":2500,\"done\":2500,\"notDone\":\\[]}\n");
+                            "\\{\"events\":2500,\"transactions\":2500,\"duplicates\":0,\"seconds\":[0-9.]+,\"expected\":2500,\"done\":2500,\"notDone\":\\[]}\n");
             CommandRun second = load(lines(2_500), "--batch", batch);
             assertThat(second.exit()).as(second.err()).isZero();
             assertThat(second.out()).contains("\"events\":2500,").contains("\"duplicates\":2500,");
@@ -132,6 +132,56 @@ class ImportTest {
         assertThat(dataOf("scalar")).containsExactly("-1.5e3", "\"a\\nb\"", "null", "");
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "id",
+                "timestamp",
+                "tags",
+                "contentType",
+                "partitionKey",
+                "schemaId",
+                "dataText",
+                "dataBase64",
+                "metadataText",
+                "metadataBase64",
+                "version",
+                "partition",
+                "sequence",
+                "ordinal",
+                "commitTime"
+            })
+    void nullLeavesAnOptionalFieldOut(String field) {
+        CommandRun run = load(line("s", 1).replace("}", ",\"" + field + "\":null}"));
+
+        assertThat(dataOf("s")).as(run.err()).containsExactly("1");
+    }
+
+    @Test
+    void aRowOfATableMayHaveAllColumnsAndBase64WithLineBreaks() {
+        CommandRun run =
+                load(
+                        """
+                        {"stream":"s","type":"T","data":null,"dataText":null,"dataBase64":"YWJj\\nZGVm\\r\\n"}
+                        {"stream":"s","type":"T","data":null,"dataText":"text","tags":{"a":null,"b":[null]}}
+                        """);
+
+        assertThat(dataOf("s")).as(run.err()).containsExactly("abcdef", "text");
+        assertThat(store.stream("", "s").getLast().getTagsList()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "stream,type\ns,T\n",
+                "\uFEFFstream;type\r\n",
+                "\"stream\",\"type\"\n",
+                "7\ts\tT"
+            })
+    void aTableIsRefusedWithTheFormatThatIsNeeded(String table) {
+        assertThat(load(table).err()).contains("line 1", "CSV", "JSON");
+    }
+
     @Nested
     class AFile {
         private static final List<String> LAYOUTS =
@@ -167,7 +217,12 @@ class ImportTest {
                     Path file = Files.write(folder.resolve("events"), text.getBytes(charset));
                     CommandRun run =
                             CommandRun.of(
-                                    server.address(), "", Set.of(), "import", file.toString());
+                                    server.address(),
+                                    "",
+                                    Set.of(),
+                                    "import",
+                                    "--same-input",
+                                    file.toString());
                     assertThat(run.exit()).as("%s in %s: %s", layout, charset, run.err()).isZero();
                 }
             }
@@ -336,6 +391,6 @@ class ImportTest {
     @Test
     void theNumberOfNewEventsIsPrinted() {
         CommandRun run = CommandRun.of(server.address(), lines(20), Set.of(), "import");
-        assertThat(run.out()).startsWith("imported: 20 new events").contains("7 transactions");
+        assertThat(run.out()).startsWith("imported: 20 new events").contains("20 transactions");
     }
 }

@@ -27,6 +27,7 @@ class TerminalTextTest {
 
     @Test
     void eventsCannotControlATerminalAndAreExportedExactly() {
+        server.offerOrder();
         run(
                 "",
                 Set.of(),

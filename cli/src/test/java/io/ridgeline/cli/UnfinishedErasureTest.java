@@ -72,7 +72,8 @@ class UnfinishedErasureTest {
                                         "rejoin",
                                         "0",
                                         "--node=n1",
-                                        "--discard-events"),
+                                        "--discard-events",
+                                        "--yes"),
                                 Stream.of(options))
                         .toArray(String[]::new));
     }

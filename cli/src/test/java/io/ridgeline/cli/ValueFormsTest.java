@@ -2,8 +2,10 @@ package io.ridgeline.cli;
 
 import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ridgeline.api.v1.RecordedEvent;
+import io.ridgeline.cli.command.DurationConverter;
 import io.ridgeline.cli.command.Prefix;
 import io.ridgeline.cli.command.ServerList;
 import io.ridgeline.cli.command.StartValue;
@@ -36,6 +38,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -186,6 +189,7 @@ class ValueFormsTest {
                     "TEXT",
                     "TOKEN",
                     "TYPE",
+                    "USER",
                     "VERSION",
                     "ZONE",
                     "URL",
@@ -232,6 +236,11 @@ class ValueFormsTest {
 
     @TempDir Path folder;
 
+    @BeforeEach
+    void offerOrder() {
+        server.offerOrder();
+    }
+
     @AfterEach
     void close() {
         server.close();
@@ -245,6 +254,13 @@ class ValueFormsTest {
         return Stream.concat(
                 Stream.of(command),
                 command.getSubcommands().values().stream().flatMap(ValueFormsTest::tree));
+    }
+
+    @Test
+    void aDurationBeyondItsLimitIsRefusedAndNotCut() {
+        assertThat(new DurationConverter().convert("36525d")).isEqualTo(Duration.ofDays(36_525));
+        assertThatThrownBy(() -> new DurationConverter().convert("73000d"))
+                .hasMessageContaining("more than 100 years");
     }
 
     private CommandRun good(String... arguments) {
@@ -469,25 +485,12 @@ class ValueFormsTest {
     }
 
     @Test
-    void aStarStandsForAnythingUnlessStreamsHaveIt() {
-        List.of("a1", "b1", "b*1").forEach(stream -> store.append(stream, "T", 1));
-        assertThat(good("subscribe", "--all", "--until-live", "--prefix", "a*").out())
-                .startsWith("a1 @0")
-                .hasLineCount(1);
-        assertThat(good("subscribe", "--all", "--until-live", "--prefix", "b*").out())
-                .startsWith("b*1 @0")
-                .hasLineCount(1);
-        assertThat(good("subscribe", "--all", "--until-live", "--prefix", "a*", "--literal").out())
-                .isEmpty();
-    }
-
-    @Test
     void aSubscriptionContinuesFromWhatItPrints() {
         List.of("a", "b", "c").forEach(stream -> store.append(stream, "T", 4));
         String all = good("subscribe", "--all", "--until-live").out();
 
         // It ends in the middle of a message.
-        CommandRun first = good("subscribe", "--all", "--count", "5");
+        CommandRun first = good("subscribe", "--all", "--no-ordered", "--count", "5");
         String position = first.err().strip().replace("continue with --from ", "");
         for (CommandRun rest :
                 List.of(

@@ -33,6 +33,7 @@ final class AggregateSnapshots<S> {
     Optional<KnownAggregate<S>> find(Source.OneStream subject) {
         try {
             return client.read(Source.stream(nameOf(subject), subject.partitionKey()))
+                    .atLeast(Position.START)
                     .backward()
                     .first()
                     .flatMap(format::decode);

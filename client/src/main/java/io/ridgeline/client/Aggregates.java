@@ -34,7 +34,7 @@ public final class Aggregates<S> {
     private final UnaryOperator<String> keyOfStream;
     private final AggregateStates<S> states;
     private final TurnLocks<Source> turns;
-    private final OtherKeyWarning otherKeys;
+
     private final @Nullable CommandId command;
 
     private Aggregates(Builder<S> builder) {
@@ -44,7 +44,7 @@ public final class Aggregates<S> {
         keyOfStream = builder.keyOfStream;
         states = builder.states();
         turns = new TurnLocks<>();
-        otherKeys = new OtherKeyWarning(client);
+
         command = null;
     }
 
@@ -55,7 +55,7 @@ public final class Aggregates<S> {
         keyOfStream = shared.keyOfStream;
         states = shared.states;
         turns = shared.turns;
-        otherKeys = shared.otherKeys;
+
         this.command = command;
     }
 
@@ -93,11 +93,7 @@ public final class Aggregates<S> {
         Source.OneStream source = sourceOf(stream, partitionKey);
         try (TurnLocks<Source>.Ticket turn = turns.join(List.of(source))) {
             turn.await();
-            Aggregate<S> loaded = states.load(source).aggregate();
-            if (loaded.version() < 0 && source.partitionKey().isEmpty()) {
-                otherKeys.check(stream);
-            }
-            return loaded;
+            return states.load(source).aggregate();
         }
     }
 
@@ -274,7 +270,7 @@ public final class Aggregates<S> {
         private final RidgelineClient client;
         private final S initial;
         private final BiFunction<S, RecordedEvent, S> evolve;
-        private UnaryOperator<String> keyOfStream = UnaryOperator.identity();
+        private UnaryOperator<String> keyOfStream = stream -> "";
         private int cacheSize = 10_000;
         private ConflictRetries retries = ConflictRetries.DEFAULT;
         private String snapshotFormat = "";
@@ -290,8 +286,7 @@ public final class Aggregates<S> {
         }
 
         /// Sets the partition key for the calls that name none. The default is the stream's name.
-        /// Streams with the same name but different keys are different streams, so a call with the
-        /// wrong key would find an empty one.
+        /// Without a key, a call for a stream that exists only under another one fails.
         ///
         /// @param keyOfStream returns the key for the name of a stream
         public Builder<S> partitionKey(UnaryOperator<String> keyOfStream) {

@@ -58,6 +58,7 @@ public final class Append {
     private boolean severalStreams;
     private String streamOfLastEvent = "";
     private @Nullable String partitionKey;
+    private boolean isKeyGiven;
     private @Nullable Duration timeout;
     private String traceparent = "";
     private @Nullable String tracestate;
@@ -85,10 +86,11 @@ public final class Append {
 
     /// Sets the partition key, which is the name of the first stream by default. All streams of a
     /// transaction must share it. Streams with the same name but different keys are different
-    /// streams.
+    /// streams. Without a key, the append fails if its stream exists only under another one.
     ///
     /// @param key 1 to 512 bytes of UTF-8; empty for the default
     public Append partitionKey(String key) {
+        isKeyGiven = !key.isEmpty();
         partitionKey = key.isEmpty() ? Slots.keyOfSubject(firstStream) : key;
         return this;
     }
@@ -380,6 +382,7 @@ public final class Append {
         if (events.isEmpty() && timers.isEmpty()) {
             return withoutEvents(client.timeout()).toBuilder()
                     .setPartitionKey(partitionKey())
+                    .setIsDefaultKey(!isKeyGiven)
                     .build();
         }
         try {
@@ -400,7 +403,8 @@ public final class Append {
                                 Traces.shortened(
                                         Objects.requireNonNullElse(tracestate, tracestateOfEvent)));
         if (partitionKey != null) {
-            request.setPartitionKeyBytes(ByteString.copyFrom(Utf8.encode(partitionKey)));
+            request.setPartitionKeyBytes(ByteString.copyFrom(Utf8.encode(partitionKey)))
+                    .setIsDefaultKey(!isKeyGiven);
         }
         conditions.forEach((name, expect) -> {
             if (!(expect instanceof Expect.Any)) {

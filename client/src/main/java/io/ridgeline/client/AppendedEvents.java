@@ -38,7 +38,10 @@ final class AppendedEvents {
                     io.ridgeline.api.v1.RecordedEvent.newBuilder()
                             .setId(Ids.encode(event.id()))
                             .setStream(stream.stream())
-                            .setPartitionKey(stream.partitionKey())
+                            .setPartitionKey(
+                                    stream.partitionKey().equals(stream.stream())
+                                            ? ""
+                                            : stream.partitionKey())
                             .setVersion(firstVersion + recorded.size())
                             .setPartition(result.partition())
                             .setHistory(result.history())

@@ -106,6 +106,7 @@ final class Bounds {
         GetBoundsRequest.Builder request = GetBoundsRequest.newBuilder();
         if (source instanceof Source.OneStream one) {
             request.setStream(one.stream())
+                    .setIsDefaultKey(one.partitionKey().isEmpty())
                     .setPartitionKey(
                             one.partitionKey().isEmpty() ? one.stream() : one.partitionKey());
         } else if (source instanceof Source.OneKey one) {

@@ -170,6 +170,9 @@ public final class ClusterHealth {
                                                                         report.getReplicasCount()))
                                                 + "; start or replace the missing nodes")));
         for (Fork fork : forks(partition)) {
+            if (fork.getWithoutKnownLoss()) {
+                continue;
+            }
             findings.add(
                     new Finding(
                             partition,

@@ -53,8 +53,7 @@ record CommandId(String text, boolean mayHaveTimers) {
                 (place + "\n" + source.stream() + "\n" + text).getBytes(StandardCharsets.UTF_8));
     }
 
-    /// {@return whether the first event or timer of this command was ever appended} Call it after a
-    /// linearizable read, so that the lookup is as new as that.
+    /// {@return whether the first event or timer of this command was ever appended}
     boolean hasTakenEffect(RidgelineClient client, Source.OneStream source) {
         UUID first = eventId(source, 0);
         String key = source.partitionKey().isEmpty() ? source.stream() : source.partitionKey();

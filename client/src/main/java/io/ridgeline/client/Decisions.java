@@ -211,7 +211,8 @@ public final class Decisions<S> {
         Read read = client.read(Source.key(partitionKey)).matching(query).after(seen.position);
         S state = seen.state;
         long matches = seen.matches;
-        try (EventIterator events = (linearizable ? read.linearizable() : read).iterator()) {
+        try (EventIterator events =
+                (linearizable ? read : read.atLeast(Position.START)).iterator()) {
             for (; events.hasNext(); matches++) {
                 RecordedEvent event = events.next();
                 state = isApplied(event.type()) ? evolve.apply(state, event) : state;

@@ -66,10 +66,14 @@ public interface EventHandler {
     ///   there is one, which must be read after both of its parents to keep the order of each key
     default void onPartitionEnded(int partition, List<Integer> children) {}
 
-    /// Called if a trim has deleted events of a [Source#stream] that the subscription would have
-    /// delivered next. It continues with the first event that is left. Other sources omit trimmed
-    /// events without a notice, but [RecordedEvent#version] shows the gap.
+    /// Called if a trim has deleted events of a [Source#stream] or of [Source#all] that the
+    /// subscription would have delivered next. It continues with the first event that is left.
     ///
-    /// @param stream the stream of the subscription
+    /// There is no such call for other sources, without the cluster order, or if [Source#all] is
+    /// filtered by tags or a query, since trimmed events lose their tags. [RecordedEvent#version]
+    /// still shows the gap. A [Group] that existed before a trim still gets the events, unless the
+    /// trim is forced.
+    ///
+    /// @param stream the stream of the trimmed events
     default void onTrimmed(String stream) {}
 }

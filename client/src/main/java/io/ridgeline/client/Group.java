@@ -72,7 +72,7 @@ public final class Group {
     }
 
     /// Limits the group to the streams whose names begin with a prefix. With several prefixes, a
-    /// stream must match one of them.
+    /// stream must match one of them. A final `*` stands for anything.
     public Group streamPrefix(String prefix) {
         filter().addStreamPrefixes(Utf8.checked(prefix));
         return this;

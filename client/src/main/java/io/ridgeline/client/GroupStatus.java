@@ -54,7 +54,9 @@ public final class GroupStatus {
     public Source source() {
         GroupDefinition definition = message.getDefinition();
         if (!definition.getStream().isEmpty()) {
-            return Source.stream(definition.getStream(), definition.getPartitionKey());
+            String key = definition.getPartitionKey();
+            return Source.stream(
+                    definition.getStream(), key.equals(definition.getStream()) ? "" : key);
         }
         return definition.getPartitionKey().isEmpty()
                 ? Source.all()
@@ -68,6 +70,16 @@ public final class GroupStatus {
     /// {@return the name of the group}
     public String name() {
         return message.getName();
+    }
+
+    /// {@return the user to whom the group belongs; empty if it is open to all readers}
+    public String owner() {
+        return message.getOwner();
+    }
+
+    /// {@return the other users who may join the group, sorted}
+    public List<String> grants() {
+        return List.copyOf(message.getGrantsList());
     }
 
     /// {@return whether the group is [shared][Group#shared], and so neither exclusive nor a work
@@ -168,6 +180,12 @@ public final class GroupStatus {
     /// {@return the reason why the group is paused; empty if it is not}
     public String pauseReason() {
         return message.getPauseReason();
+    }
+
+    /// {@return the first events that a [forced trim][Trim#force] has taken from the group, for
+    /// people; empty if there are none} [Group#await] fails until [Groups#acceptGap].
+    public String gap() {
+        return message.getGap();
     }
 
     /// {@return the ordinal up to which all events are handled or parked; −1 before the first one}

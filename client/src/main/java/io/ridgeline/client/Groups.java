@@ -2,6 +2,7 @@ package io.ridgeline.client;
 
 import io.grpc.MethodDescriptor;
 import io.ridgeline.api.v1.AdvanceGroupRequest;
+import io.ridgeline.api.v1.ChangeGroupAccessRequest;
 import io.ridgeline.api.v1.ConsumerGroupsGrpc;
 import io.ridgeline.api.v1.CreateGroupRequest;
 import io.ridgeline.api.v1.DeleteGroupRequest;
@@ -25,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.stream.Stream;
 
 /// Lists and manages consumer groups: pauses, resets and deletes them, and retries or skips their
 /// parked events. Thread-safe.
@@ -77,7 +79,8 @@ public final class Groups {
                         GetGroupRequest.newBuilder().setGroup(Utf8.checked(group)).build()));
     }
 
-    /// Replaces the labels of a group. Needs only the role `reader`.
+    /// Replaces the labels of a group. Its owner and users with a grant need only the role
+    /// `reader`.
     ///
     /// @param labels at least one
     public GroupChange setLabels(String group, Map<String, String> labels) {
@@ -98,8 +101,8 @@ public final class Groups {
     }
 
     /// Moves the checkpoint of a group without members forward. A subscriber that stores its own
-    /// checkpoint can use such a group to hold back retention, and to show its lag. Needs only the
-    /// role `reader`, and is not audited.
+    /// checkpoint can use such a group to hold back retention, and to show its lag. Needs the same
+    /// rights as joining the group, and is not audited.
     ///
     /// @param checkpoint from [EventHandler#onOpaqueCheckpoint], once it is stored for good. One at
     ///   or before the group's checkpoint changes nothing
@@ -113,6 +116,46 @@ public final class Groups {
                                 .setGroup(Utf8.checked(group))
                                 .setTo(OrderedPlace.atCheckpoint(checkpoint, false))
                                 .build()));
+    }
+
+    /// Gives a group to a user. Members of other users need a grant from then on, and end within
+    /// seconds without one.
+    ///
+    /// @param grants users who get a grant in the same step; earlier grants remain
+    public GroupChange claim(String group, String owner, String... grants) {
+        if (owner.isEmpty()) {
+            throw new IllegalArgumentException("the owner of a group must not be empty");
+        }
+        return changeAccess(
+                group,
+                ChangeGroupAccessRequest.newBuilder()
+                        .setOwner(Utf8.checked(owner))
+                        .addAllGrant(checked(grants)));
+    }
+
+    /// Lets further users join, advance and change a group. Its owner needs only the role `reader`
+    /// for this.
+    public GroupChange grant(String group, String... users) {
+        return changeAccess(
+                group, ChangeGroupAccessRequest.newBuilder().addAllGrant(checked(users)));
+    }
+
+    /// Takes grants back, and ends the members of these users within seconds. The group's owner
+    /// needs only the role `reader` for this.
+    public GroupChange revoke(String group, String... users) {
+        return changeAccess(
+                group, ChangeGroupAccessRequest.newBuilder().addAllRevoke(checked(users)));
+    }
+
+    private static List<String> checked(String[] users) {
+        return Stream.of(users).map(Utf8::checked).toList();
+    }
+
+    private GroupChange changeAccess(String group, ChangeGroupAccessRequest.Builder request) {
+        return new GroupChange(
+                change(
+                        ConsumerGroupsGrpc.getChangeGroupAccessMethod(),
+                        request.setGroup(Utf8.checked(group)).build()));
     }
 
     /// Pauses the delivery of a group's events. Members stay connected, and finish the batches that
@@ -130,6 +173,18 @@ public final class Groups {
                 change(
                         ConsumerGroupsGrpc.getResumeGroupMethod(),
                         ResumeGroupRequest.newBuilder().setGroup(Utf8.checked(group)).build()));
+    }
+
+    /// Accepts the [gap][GroupStatus#gap] of a group, and ends its pause. Needs the role
+    /// `operator`.
+    public GroupChange acceptGap(String group) {
+        return new GroupChange(
+                change(
+                        ConsumerGroupsGrpc.getResumeGroupMethod(),
+                        ResumeGroupRequest.newBuilder()
+                                .setGroup(Utf8.checked(group))
+                                .setAcceptGap(true)
+                                .build()));
     }
 
     /// Moves the checkpoint of a group to a new start, and forgets all its parked streams. Events

@@ -30,8 +30,8 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
-/// Builds a read. By default, it returns all events from the oldest on, and includes at least the
-/// events that this client has written or read before, whichever node answers.
+/// Builds a read. By default, it returns all events from the oldest on, is [#linearizable], and has
+/// the [cluster order][#ordered].
 ///
 /// ```java
 /// try (var events = client.read(Source.stream("orders-42")).stream()) { … }
@@ -42,14 +42,16 @@ public final class Read {
     private final Filter.Builder filter = Filter.newBuilder();
     private @Nullable Long from;
     private @Nullable Position after;
-    private boolean ordered;
+
+    /// Null for the default: ordered, unless the read is local.
+    private @Nullable Boolean ordered;
 
     /// The start in the cluster order, given whether the read goes backward.
     private @Nullable Function<Boolean, OrderStart> orderStart;
 
     private long limit = -1;
     private boolean backward;
-    private Consistency consistency = Consistency.SESSION;
+    private Consistency consistency = Consistency.LINEARIZABLE;
     private Position atLeast = Position.START;
 
     Read(FeedFactory feeds, Source source) {
@@ -87,18 +89,27 @@ public final class Read {
 
     /// Returns the events of [Source#all] in the *cluster order*, which is the order of their
     /// [ordinals][RecordedEvent#ordinal]. It is the same for all ordered readers, and has causes
-    /// before their effects. Other sources always have this order.
+    /// before their effects. This is the default, unless the read is [#local]. Other sources always
+    /// have this order.
     ///
     /// The read waits for the coordinators of all partitions, and fails with
     /// [ErrorCode#QUORUM_UNAVAILABLE] if one does not answer. It fails with
     /// [ErrorCode#UPGRADE_REQUIRED] until the upgrade from release 0.2 is finished.
     public Read ordered() {
-        ordered = source instanceof Source.Everything;
+        ordered = true;
+        return this;
+    }
+
+    /// Gives up the [cluster order][#ordered] of [Source#all]. The events are still merged by
+    /// commit time, but the newest ones can be out of order, and the read has no checkpoints. A
+    /// start at a checkpoint, an ordinal or a time keeps the order.
+    public Read unordered() {
+        ordered = false;
         return this;
     }
 
     /// Starts at the checkpoint of an earlier [#ordered] read or subscription. A [#backward] read
-    /// begins with the last event before the checkpoint. Implies [#ordered].
+    /// begins with the last event before the checkpoint.
     ///
     /// @param checkpoint from [EventIterator#checkpoint] or [EventHandler#onOpaqueCheckpoint];
     ///   empty for the beginning. Other clusters refuse it with [ErrorCode#HISTORY_MISMATCH]
@@ -108,7 +119,6 @@ public final class Read {
     }
 
     /// Starts with the first event above an ordinal, or [#backward] with the first one below it.
-    /// Implies [#ordered].
     ///
     /// @param ordinal at least 0. Unlike a checkpoint, it is not checked against the cluster and
     ///   its history
@@ -120,7 +130,6 @@ public final class Read {
 
     /// Starts with the first event that was [committed][RecordedEvent#commitTime] at or after a
     /// time, or [#backward] with the last one at or before it. Unlike [#since], this needs no scan.
-    /// Implies [#ordered].
     ///
     /// @param time precise to 32 µs. Events without a commit time count as earlier than any time
     /// @throws IllegalStateException unless the source is [Source#all]
@@ -139,7 +148,7 @@ public final class Read {
     /// Returns only the events of streams whose names begin with a prefix. With several prefixes, a
     /// stream must match one of them.
     ///
-    /// @param prefix the beginning of the names
+    /// @param prefix the beginning of the names, with or without a final `*`
     public Read streamPrefix(String prefix) {
         filter.addStreamPrefixes(Utf8.checked(prefix));
         return this;
@@ -202,9 +211,7 @@ public final class Read {
         return this;
     }
 
-    /// Returns the newest events first, from the end or from the start that was set. For
-    /// [Source#all], it implies [#ordered], unless the read is [#local]. A local read merges the
-    /// events that are confirmed at the moment, works without a quorum, and has no checkpoints.
+    /// Returns the newest events first, from the end or from the start that was set.
     ///
     /// @throws IllegalStateException for [Source#key]
     public Read backward() {
@@ -216,25 +223,25 @@ public final class Read {
     }
 
     /// Makes the read linearizable: it includes all events that anyone has successfully appended
-    /// before it began. By default, it is only certain to include the events that this client has
-    /// written or read.
+    /// before it began, or fails if the coordinator cannot reach a quorum. This is the default.
     public Read linearizable() {
         consistency = Consistency.LINEARIZABLE;
         return this;
     }
 
     /// Returns the confirmed events that the answering node has, without waiting for other nodes.
-    /// The result may lack events that this client has written or read.
+    /// The result may lack events that this client has written or read. It works without a quorum,
+    /// and implies [#unordered].
     public Read local() {
         consistency = Consistency.LOCAL;
         return this;
     }
 
-    /// Makes the read include at least the events up to a position, such as the
-    /// [AppendResult#position] of another client, in addition to those that this client has written
-    /// or read. It replaces an earlier call of [#linearizable] or [#local].
+    /// Asks for less than a [#linearizable] read: only for the events up to a position, such as the
+    /// [AppendResult#position] of another client, and those that this client has written or read. A
+    /// node that has them answers by itself.
     ///
-    /// @param position the position to include
+    /// @param position the position to include; [Position#START] for none
     public Read atLeast(Position position) {
         consistency = Consistency.SESSION;
         atLeast = position;
@@ -255,7 +262,8 @@ public final class Read {
             throw RidgelineException.of(e.failure());
         }
         Cursor cursor =
-                ordered || orderStart != null || (backward && source instanceof Source.Everything)
+                source instanceof Source.Everything
+                                && (isOrdered() || orderStart != null || backward)
                         ? orderedCursor(begin)
                         : new Cursor(feeds.session(), source, from, begin, backward, !isFiltered());
         // The feed requests the events that the iterator still needs, and the iterator reads the
@@ -281,11 +289,15 @@ public final class Read {
         return self[0];
     }
 
+    private boolean isOrdered() {
+        return ordered == null ? consistency != Consistency.LOCAL : ordered;
+    }
+
     private Cursor orderedCursor(Position begin) {
         OrderStart start =
                 orderStart == null ? OrderStart.getDefaultInstance() : orderStart.apply(backward);
         boolean hasPosition = !backward && start.equals(OrderStart.getDefaultInstance());
-        boolean isGuaranteed = ordered || !backward || consistency != Consistency.LOCAL;
+        boolean isGuaranteed = isOrdered() || !backward;
         return Cursor.ordered(
                 feeds.session(),
                 hasPosition ? begin : null,
@@ -380,10 +392,9 @@ public final class Read {
                         .setVisible(PositionCodec.encode(visible))
                         .addAllPartitions(partitions);
         OrderedPlace order = cursor.order();
+        request.setOrdered(order != null && order.isGuaranteed());
         if (order != null) {
-            request.setOrdered(order.isGuaranteed())
-                    .setDirection(direction)
-                    .setStart(order.start());
+            request.setDirection(direction).setStart(order.start());
         }
         if (order == null || !(order.hasCheckpoint() || backward)) {
             request.setAfter(PositionCodec.encode(cursor.position()));

@@ -25,7 +25,7 @@ public final class RetentionRule {
     /// {@return a rule without limits for the streams whose names begin with a prefix, under any
     /// partition key}
     ///
-    /// @param prefix empty for all streams
+    /// @param prefix with or without a final `*`; empty for all streams
     public static RetentionRule ofPrefix(String prefix) {
         return new RetentionRule(
                 io.ridgeline.api.v1.RetentionRule.newBuilder()

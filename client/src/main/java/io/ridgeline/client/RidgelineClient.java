@@ -244,7 +244,7 @@ public final class RidgelineClient implements AutoCloseable {
     /// sync for all, and waits for that. It is meant for copying events from another store.
     ///
     /// The call may append only the first transactions of the list: it stops at one that fails, has
-    /// to wait, or has another coordinator or bucket. Pass the rest to the next call.
+    /// to wait, or has another coordinator. Pass the rest to the next call.
     ///
     /// If a coordinator changes during the call, a transaction may be lost although later ones of
     /// other partitions have taken effect. Its repeat then gets a higher

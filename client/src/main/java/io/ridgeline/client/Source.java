@@ -2,13 +2,14 @@ package io.ridgeline.client;
 
 import io.ridgeline.client.internal.Slots;
 import io.ridgeline.client.internal.Utf8;
-import java.util.Objects;
 
 /// The events to read or subscribe to.
 ///
 /// This type may grow in later releases, so a `switch` over it needs a `default` branch.
 public sealed interface Source {
     /// {@return a source with the events of a stream, in the order of their versions}
+    ///
+    /// A call fails with [ErrorCode#INVALID_REQUEST] if the stream exists only under another key.
     ///
     /// @param stream the name of the stream, which is also its partition key
     static Source stream(String stream) {
@@ -19,13 +20,15 @@ public sealed interface Source {
     /// versions}
     ///
     /// @param stream the stream
-    /// @param partitionKey the partition key that the stream is written with; empty if it is the
-    ///   stream's name
+    /// @param partitionKey the partition key that the stream is written with, which may be its
+    ///   name; empty for [no key][#stream(String)]
     static Source stream(String stream, String partitionKey) {
-        String key = partitionKey.equals(stream) ? "" : partitionKey;
+        String ofSubject = Slots.keyOfSubject(stream);
         return new OneStream(
                 stream,
-                key.isEmpty() ? Objects.requireNonNullElse(Slots.keyOfSubject(stream), "") : key);
+                ofSubject != null && (partitionKey.isEmpty() || partitionKey.equals(stream))
+                        ? ofSubject
+                        : partitionKey);
     }
 
     /// {@return a source with the events of all streams of a partition key, in the order of their
@@ -52,7 +55,8 @@ public sealed interface Source {
     /// A source with the events of one stream.
     ///
     /// @param stream the stream
-    /// @param partitionKey the partition key of the stream; empty if it is the stream's name
+    /// @param partitionKey the partition key of the stream; empty if none is given, so that it is
+    ///   the stream's name
     record OneStream(String stream, String partitionKey) implements Source {
         /// Creates a source for one stream.
         ///

@@ -174,7 +174,8 @@ public final class StreamHistory implements Iterator<RecordedEvent> {
     private void fetch() {
         Read read = client.read(source).from(nextVersion).limit(PAGE_EVENTS_MAX);
         long bytes = 0;
-        try (EventIterator events = (isLinearizable ? read.linearizable() : read).iterator()) {
+        try (EventIterator events =
+                (isLinearizable ? read : read.atLeast(Position.START)).iterator()) {
             while (bytes < PAGE_BYTES_MAX && events.hasNext()) {
                 RecordedEvent event = events.next();
                 bytes += event.sizeBytes();

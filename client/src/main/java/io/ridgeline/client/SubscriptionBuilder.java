@@ -1,6 +1,7 @@
 package io.ridgeline.client;
 
 import com.google.protobuf.Message;
+import io.ridgeline.api.forms.ReservedNames;
 import io.ridgeline.api.v1.Filter;
 import io.ridgeline.api.v1.OrderStart;
 import io.ridgeline.api.v1.SubscribeRequest;
@@ -25,7 +26,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Builds a subscription. By default, it starts at the oldest event and delivers all events.
+/// Builds a subscription. By default, it starts at the oldest event, and delivers all events in the
+/// [cluster order][#ordered].
 public final class SubscriptionBuilder {
     private static final AtomicInteger THREADS = new AtomicInteger();
 
@@ -52,6 +54,7 @@ public final class SubscriptionBuilder {
     SubscriptionBuilder(FeedFactory feeds, Source source) {
         this.feeds = feeds;
         this.source = source;
+        ordered = source instanceof Source.Everything;
     }
 
     /// Starts at a version of the stream, an [offset][KeyOffsets] of the key or a sequence of the
@@ -86,13 +89,27 @@ public final class SubscriptionBuilder {
     }
 
     /// Delivers the events of [Source#all] in the [cluster order][Read#ordered], including new
-    /// events. Other sources always have this order.
+    /// events. This is the default. Other sources always have this order.
     ///
     /// While any partition has no quorum, no events arrive: see [EventHandler#onStalled]. The
     /// subscription ends with [ErrorCode#UPGRADE_REQUIRED] until the upgrade from release 0.2 is
     /// finished.
     public SubscriptionBuilder ordered() {
         ordered = source instanceof Source.Everything;
+        return this;
+    }
+
+    /// Gives up the [cluster order][#ordered] of [Source#all], so that a partition without a quorum
+    /// holds up no others. An effect can then arrive before its cause, unless they share a
+    /// partition key. The subscription has no opaque checkpoints, and does not hear of trims.
+    ///
+    /// @throws IllegalStateException after a call that needs the order
+    public SubscriptionBuilder unordered() {
+        if (hasOrderStart() || reportsTrimmed) {
+            throw new IllegalStateException(
+                    "a start at a checkpoint, an ordinal or a time, and reportTrimmed(), need the cluster order");
+        }
+        ordered = false;
         return this;
     }
 
@@ -152,7 +169,7 @@ public final class SubscriptionBuilder {
     /// Delivers only the events of streams whose names begin with a prefix. With several prefixes,
     /// a stream must match one of them.
     ///
-    /// @param prefix the beginning of the names
+    /// @param prefix the beginning of the names, with or without a final `*`
     public SubscriptionBuilder streamPrefix(String prefix) {
         filter.addStreamPrefixes(Utf8.checked(prefix));
         return this;
@@ -189,7 +206,8 @@ public final class SubscriptionBuilder {
     }
 
     /// Delivers a [placeholder][RecordedEvent#isTrimmed] for each selected event that was trimmed
-    /// before the subscription reached it. Implies [#ordered].
+    /// before the subscription reached it, instead of calling [EventHandler#onTrimmed]. Implies
+    /// [#ordered].
     ///
     /// Trimmed events lose their tags, so the subscription ends with [ErrorCode#INVALID_REQUEST] if
     /// it selects by tags or a query. At a node of release 0.4, it ends with
@@ -356,9 +374,16 @@ public final class SubscriptionBuilder {
                 : SubscriptionRun.Start.NUMBER_OR_END;
     }
 
+    /// Trimmed events have lost their tags. And a scan that includes them selects placeholders by
+    /// their former type.
+    private boolean canReportTrims() {
+        return filter.getTagsCount() == 0
+                && !filter.hasQuery()
+                && !filter.getTypesList().contains(ReservedNames.SKIPPED_TYPE);
+    }
+
     private long endOfStream() {
-        try (EventIterator last =
-                new Read(feeds, source).backward().limit(1).linearizable().iterator()) {
+        try (EventIterator last = new Read(feeds, source).backward().limit(1).iterator()) {
             // If all events are trimmed, the first one after version 0 is new as well.
             return last.hasNext() ? last.next().version() + 1 : 0;
         }
@@ -414,14 +439,15 @@ public final class SubscriptionBuilder {
                     request.getAllBuilder()
                             .setOrdered(true)
                             .setStart(order.start())
-                            .setReportsTrimmed(reportsTrimmed);
+                            .setReportsTrimmed(reportsTrimmed || canReportTrims());
             if (!order.hasCheckpoint() && cursor.isAnchored()) {
                 all.setAfter(PositionCodec.encode(seen));
             } else if (!order.hasCheckpoint() && atEnd) {
                 all.setEnd(end);
             }
         } else {
-            AllSource.Builder all = AllSource.newBuilder().addAllPartitions(partitions);
+            AllSource.Builder all =
+                    AllSource.newBuilder().setOrdered(false).addAllPartitions(partitions);
             boolean placed =
                     partitions.isEmpty()
                             ? cursor.isAnchored()

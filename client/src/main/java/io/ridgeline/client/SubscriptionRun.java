@@ -54,6 +54,9 @@ final class SubscriptionRun {
     /// Whether the handler needs no notice of a trim before the next event.
     private boolean knowsOfGap;
 
+    /// The stream of the last notice of a trim, until an event is delivered.
+    private String lastTrimmed = "";
+
     /// Whether events were withheld from the handler, because the subscription is closing.
     private boolean isUndelivered;
 
@@ -231,7 +234,14 @@ final class SubscriptionRun {
                 int length = reader.size();
                 RecordedEvent event = new RecordedEvent(bytes, reader.position(), length);
                 reader.advance(length);
-                if (event.advance(cursor)) {
+                if (!event.advance(cursor)) {
+                    continue;
+                }
+                if (event.isTrimmed() && !reportsTrimmed) {
+                    deliver(events);
+                    events = new ArrayList<>();
+                    onTrimmed(event.stream());
+                } else {
                     if (event.isAfterGap() && cursor.source instanceof Source.OneStream) {
                         // The notice belongs between the events.
                         deliver(events);
@@ -239,6 +249,7 @@ final class SubscriptionRun {
                         onGap();
                     }
                     knowsOfGap = false;
+                    lastTrimmed = "";
                     remaining--;
                     events.add(event);
                 }
@@ -246,7 +257,7 @@ final class SubscriptionRun {
                 reader.skip();
             }
         }
-        if (deliver(events)) {
+        if (deliver(events) || (!lastTrimmed.isEmpty() && !isUndelivered)) {
             movesPosition();
         }
         return field == 0;
@@ -270,6 +281,16 @@ final class SubscriptionRun {
         if (cursor.source instanceof Source.OneStream one && !knowsOfGap && !closing) {
             knowsOfGap = true;
             handler.onTrimmed(one.stream());
+        }
+    }
+
+    /// Tells the handler of a trimmed event of [Source#all], once for a run in one stream.
+    private void onTrimmed(String stream) {
+        if (closing) {
+            isUndelivered = true;
+        } else if (!stream.equals(lastTrimmed)) {
+            lastTrimmed = stream;
+            handler.onTrimmed(stream);
         }
     }
 

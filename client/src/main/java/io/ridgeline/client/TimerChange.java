@@ -53,8 +53,8 @@ public final class TimerChange {
 
     /// {@return a change that sets a timer which is due at the given time}
     ///
-    /// @param dueAt from 1970 to the year 9999, rounded up to microseconds. A time in the past is
-    ///   due at once
+    /// @param dueAt from 1980 to the year 9999, or [Instant#EPOCH]; rounded up to microseconds. A
+    ///   time in the past is due at once
     /// @param type the type of its event, such as `PaymentDue`
     /// @throws IllegalArgumentException if the time is out of range
     public static TimerChange at(String name, Instant dueAt, String type) {

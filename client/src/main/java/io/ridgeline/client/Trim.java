@@ -10,8 +10,9 @@ import java.util.concurrent.CompletableFuture;
 /// ```
 ///
 /// Reads, subscriptions and queries then omit these events, even for subscribers that have not
-/// received them yet. The versions of the stream continue, and the ids of the events stay taken.
-/// Each replica frees the space later.
+/// received them yet. A [Group] that exists and has not reached them still gets them. The versions
+/// of the stream continue, and the ids of the events stay taken. Each replica frees the space once
+/// no group needs the events.
 ///
 /// It is safe to send the same object again: it takes effect once. Not thread-safe.
 public final class Trim {
@@ -50,6 +51,14 @@ public final class Trim {
     /// [ErrorCode#STREAM_DELETED]. The stream need not have events.
     public Trim tombstone() {
         message.setTombstone(io.ridgeline.api.v1.Trim.Tombstone.getDefaultInstance());
+        return this;
+    }
+
+    /// Frees the space within seconds, without waiting for consumer groups. A group that has not
+    /// handled the events by then has a [gap][GroupStatus#gap]. This also frees the events of
+    /// earlier trims, even after a tombstone.
+    public Trim force() {
+        message.setForce(true);
         return this;
     }
 

@@ -1,6 +1,7 @@
 package io.ridgeline.client;
 
 import io.grpc.MethodDescriptor;
+import io.ridgeline.api.forms.Prefixes;
 import io.ridgeline.api.v1.AddUserRequest;
 import io.ridgeline.api.v1.ListUsersRequest;
 import io.ridgeline.api.v1.ListUsersResponse;
@@ -79,7 +80,13 @@ public final class Users {
     /// @param definition from [#definitions]
     /// @return the nodes on which the change has taken effect
     public UserChange restore(AddUserRequest definition) {
-        return change(UsersGrpc.getAddUserMethod(), definition);
+        // A star in a stored prefix is literal.
+        AddUserRequest.Builder request = definition.toBuilder();
+        request.getUserBuilder()
+                .clearStreams()
+                .addAllStreams(
+                        definition.getUser().getStreamsList().stream().map(Prefixes::of).toList());
+        return change(UsersGrpc.getAddUserMethod(), request.build());
     }
 
     /// Adds a user.
@@ -109,15 +116,16 @@ public final class Users {
     ///   whole seconds
     /// @return the nodes on which the change has taken effect
     public UserChange rotate(String name, String token, Duration grace) {
-        if (grace.isNegative()) {
-            throw new IllegalArgumentException("the grace period is negative: " + grace);
+        if (grace.isNegative() || grace.toSeconds() > Integer.MAX_VALUE) {
+            throw new IllegalArgumentException(
+                    "the grace period is negative, or more than 68 years: " + grace);
         }
         return change(
                 UsersGrpc.getRotateTokenMethod(),
                 RotateTokenRequest.newBuilder()
                         .setName(name)
                         .setTokenHash(hash(token))
-                        .setGraceSeconds((int) Math.min(grace.toSeconds(), Integer.MAX_VALUE))
+                        .setGraceSeconds((int) grace.toSeconds())
                         .build());
     }
 

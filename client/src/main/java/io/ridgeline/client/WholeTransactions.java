@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// ```java
 /// WholeTransactions whole = WholeTransactions.resume(client, storedCheckpoint, handler);
-/// client.subscribe(Source.all()).ordered().after(whole.start()).start(whole);
+/// client.subscribe(Source.all()).after(whole.start()).start(whole);
 /// ```
 ///
 /// The parts of a transaction are close together in the cluster order, so few events wait, however

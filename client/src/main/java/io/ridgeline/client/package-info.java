@@ -53,9 +53,10 @@
 ///
 /// ## Compatibility
 ///
-/// Code that was written against a release keeps working. Enums and sealed types say whether they
-/// may grow. Records may gain components and keep their constructors, so use their accessors
-/// instead of record patterns.
+/// Code that follows the manual of the last release keeps working, except for the upgrade steps in
+/// the changelog. Anything that the manual does not show may change. Enums, sealed types and
+/// records can grow, so give a `switch` a default branch, and use accessors instead of record
+/// patterns.
 @NullMarked
 package io.ridgeline.client;
 

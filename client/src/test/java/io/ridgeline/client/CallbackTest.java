@@ -70,7 +70,7 @@ class CallbackTest {
             strings = {"event", "events", "checkpoint", "caught up"})
     void anExceptionInAHandlerEndsOnlyItsSubscription(String where) {
         store.append("a", "T", 5);
-        SubscriptionBuilder builder = client.subscribe(Source.all());
+        SubscriptionBuilder builder = client.subscribe(Source.all()).unordered();
         if (where.equals("checkpoint")) {
             builder.type("none");
         }
@@ -84,6 +84,7 @@ class CallbackTest {
         RejectedExecutionException full = new RejectedExecutionException("full");
         assertThatThrownBy(() ->
                         client.subscribe(Source.all())
+                                .unordered()
                                 .executor(task -> {
                                     throw full;
                                 })

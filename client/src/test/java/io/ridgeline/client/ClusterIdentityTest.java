@@ -121,15 +121,15 @@ class ClusterIdentityTest {
     }
 
     @Test
-    void readsIncludeEverythingThatTheClientHasWrittenOrRead() {
+    void sessionReadsIncludeEverythingThatTheClientHasWrittenOrRead() {
         store.append("a", "T", 3);
         try (RidgelineClient client = RidgelineClient.connect(server.address())) {
-            assertThat(client.read(Source.stream("a")).stream()).hasSize(3);
+            assertThat(client.read(Source.stream("a")).atLeast(Position.START).stream()).hasSize(3);
             assertThat(requiredPositions(server)).isEqualTo(-1);
-            assertThat(client.read(Source.stream("a")).stream()).hasSize(3);
+            assertThat(client.read(Source.stream("a")).atLeast(Position.START).stream()).hasSize(3);
             assertThat(requiredPositions(server)).as("read before").isEqualTo(2);
             client.append("a").event("T", "1").send();
-            assertThat(client.read(Source.stream("a")).stream()).hasSize(4);
+            assertThat(client.read(Source.stream("a")).atLeast(Position.START).stream()).hasSize(4);
             assertThat(requiredPositions(server)).as("written").isEqualTo(3);
             assertThat(client.read(Source.stream("a")).local().stream()).hasSize(4);
             assertThat(requiredPositions(server)).as("on request").isEqualTo(-1);

@@ -226,7 +226,7 @@ class ClusterOrderTest {
         void withoutTheOrderIsSpreadIfNoNodeReachesAllPartitions() {
             first.unreadable(2);
             second.unreadable(0);
-            assertThat(read(it -> it)).containsExactlyInAnyOrderElementsOf(ALL);
+            assertThat(read(Read::unordered)).containsExactlyInAnyOrderElementsOf(ALL);
         }
 
         @Test

@@ -46,7 +46,7 @@ class ReadTest {
     }
 
     private List<Integer> read(Source source, UnaryOperator<Read> how) {
-        try (Stream<RecordedEvent> events = how.apply(client.read(source)).stream()) {
+        try (Stream<RecordedEvent> events = how.apply(client.read(source).unordered()).stream()) {
             return events.map(it -> Integer.valueOf(it.dataText())).toList();
         }
     }

@@ -99,7 +99,7 @@ class SplitTest {
     }
 
     private List<RecordedEvent> readAll(Position after) {
-        return client.read(Source.all()).after(after).stream().toList();
+        return client.read(Source.all()).unordered().after(after).stream().toList();
     }
 
     private String streamIn(int partition) {
@@ -126,7 +126,7 @@ class SplitTest {
         appendRound();
         changeThreeTimes();
         List<RecordedEvent> before = new ArrayList<>();
-        try (EventIterator events = client.read(Source.all()).iterator()) {
+        try (EventIterator events = client.read(Source.all()).unordered().iterator()) {
             while (events.hasNext()) {
                 before.add(events.next());
                 if (before.size() % 7 == 0) {
@@ -155,7 +155,8 @@ class SplitTest {
         store.merge(0, 1);
         appendRound();
         servers.get(1).unreadable(1);
-        try (Subscription subscription = client.subscribe(Source.all()).start(recorder)) {
+        try (Subscription subscription =
+                client.subscribe(Source.all()).unordered().start(recorder)) {
             int others = store.size() - store.partition(1).size() - store.partition(4).size();
             recorder.awaitEvents(others);
             int refusals = servers.get(1).subscriptions();
@@ -173,7 +174,8 @@ class SplitTest {
     @Test
     void aSubscriptionFromTheEndGetsNewChildrenFromTheirStart() {
         appendRound();
-        try (Subscription subscription = client.subscribe(Source.all()).fromEnd().start(recorder)) {
+        try (Subscription subscription =
+                client.subscribe(Source.all()).unordered().fromEnd().start(recorder)) {
             recorder.awaitCaughtUp();
             changeThreeTimes();
             recorder.awaitEvents(3 * STREAMS.size());
@@ -186,7 +188,8 @@ class SplitTest {
     void aSubscriptionFromTheEndGetsNoOldEventsOfChildrenThatTheClientDidNotKnow() {
         client.partitions();
         changeThreeTimes();
-        try (Subscription subscription = client.subscribe(Source.all()).fromEnd().start(recorder)) {
+        try (Subscription subscription =
+                client.subscribe(Source.all()).unordered().fromEnd().start(recorder)) {
             recorder.awaitCaughtUp();
             assertThat(readAll(subscription.position())).isEmpty();
             appendRound();
@@ -200,7 +203,8 @@ class SplitTest {
         client.partitions();
         servers.forEach(FakeServer::freezeRouting);
         changeThreeTimes();
-        try (Subscription subscription = client.subscribe(Source.all()).fromEnd().start(recorder)) {
+        try (Subscription subscription =
+                client.subscribe(Source.all()).unordered().fromEnd().start(recorder)) {
             await().atMost(PATIENCE).until(() -> servers.get(0).subscriptions() > 0);
             servers.forEach(FakeServer::thawRouting);
             recorder.awaitCaughtUp();
@@ -216,7 +220,8 @@ class SplitTest {
         FakeServer.cluster(servers, List.of(Set.of(0, 1, 2, 3, 4), Set.of(5), Set.of()));
         appendRound();
         servers.forEach(FakeServer::freezeRouting);
-        try (Subscription subscription = client.subscribe(Source.all()).fromEnd().start(recorder)) {
+        try (Subscription subscription =
+                client.subscribe(Source.all()).unordered().fromEnd().start(recorder)) {
             recorder.awaitCaughtUp();
             store.split(0);
             appendRound();
@@ -237,7 +242,8 @@ class SplitTest {
         CompletableFuture<Long> child =
                 CompletableFuture.supplyAsync(
                         () -> client.read(Source.partition(4)).stream().count());
-        try (Subscription subscription = client.subscribe(Source.all()).start(recorder)) {
+        try (Subscription subscription =
+                client.subscribe(Source.all()).unordered().start(recorder)) {
             await().atMost(PATIENCE).until(() -> lagging.subscriptions() > 3);
             lagging.unreadable(-1);
             recorder.awaitCaughtUp();
@@ -289,11 +295,17 @@ class SplitTest {
         streams.forEach(stream -> client.append(stream).event("T", "{}").send());
 
         try (RidgelineClient reader = RidgelineClient.connect(servers.get(0).address())) {
-            streams.forEach(
-                    stream -> assertThat(reader.read(Source.stream(stream)).stream()).hasSize(1));
+            streams.forEach(stream ->
+                    assertThat(reader.read(Source.stream(stream)).atLeast(Position.START).stream())
+                            .hasSize(1));
             await().atMost(PATIENCE)
                     .untilAsserted(() -> {
-                        assertThat(reader.read(Source.stream(streams.get(2))).stream()).hasSize(1);
+                        assertThat(
+                                        reader
+                                                .read(Source.stream(streams.get(2)))
+                                                .atLeast(Position.START)
+                                                .stream())
+                                .hasSize(1);
                         assertThat(
                                         servers.get(0)
                                                 .requiredPositions()
@@ -314,10 +326,10 @@ class SplitTest {
         servers.get(0).freezeRouting();
         store.split(0);
         int child = client.append(stream).event("T", "{}").send().partition();
-        assertThat(client.read(Source.stream(stream)).stream()).hasSize(2);
+        assertThat(client.read(Source.stream(stream)).atLeast(Position.START).stream()).hasSize(2);
         servers.get(0).thawRouting();
         await().atMost(PATIENCE).until(() -> client.partitions().contains(child));
-        assertThat(client.read(Source.stream(stream)).stream()).hasSize(2);
+        assertThat(client.read(Source.stream(stream)).atLeast(Position.START).stream()).hasSize(2);
 
         assertThat(servers.get(0).requiredPositions())
                 .hasSize(2)

@@ -109,7 +109,7 @@ class SpreadClusterTest {
         @Test
         void requestsAnEqualShareFromEachNode() {
             append(400, "1");
-            try (Stream<RecordedEvent> events = client.read(Source.all()).stream()) {
+            try (Stream<RecordedEvent> events = client.read(Source.all()).unordered().stream()) {
                 assertComplete(events.map(SpreadClusterTest::place).toList());
             }
             Set<Integer> asked = new HashSet<>();
@@ -128,7 +128,8 @@ class SpreadClusterTest {
             append(200, "1");
             try (RidgelineClient reader = RidgelineClient.connect(servers.get(0).address())) {
                 for (int i = 0; i < 3; i++) {
-                    assertThat(reader.read(Source.all()).linearizable().stream()).hasSize(200);
+                    assertThat(reader.read(Source.all()).unordered().linearizable().stream())
+                            .hasSize(200);
                 }
             }
             assertThat(servers.stream().mapToInt(FakeServer::notReplicaErrors).sum()).isEqualTo(3);
@@ -138,7 +139,7 @@ class SpreadClusterTest {
         void continuesAfterLostConnections() {
             append(400, "1");
             servers.forEach(it -> it.breakReadsAfter(3));
-            try (Stream<RecordedEvent> events = client.read(Source.all()).stream()) {
+            try (Stream<RecordedEvent> events = client.read(Source.all()).unordered().stream()) {
                 assertComplete(events.map(SpreadClusterTest::place).toList());
             }
         }
@@ -147,7 +148,7 @@ class SpreadClusterTest {
         void continuesWhenANodeFails() {
             servers.forEach(it -> it.eventsPerMessage(1));
             append(300, big());
-            try (EventIterator events = client.read(Source.all()).iterator()) {
+            try (EventIterator events = client.read(Source.all()).unordered().iterator()) {
                 List<String> places = new ArrayList<>();
                 for (int i = 0; i < 40; i++) {
                     places.add(place(events.next()));
@@ -164,11 +165,13 @@ class SpreadClusterTest {
         void beginsAfterAPositionAndEndsAtItsLimit() {
             append(400, "1");
             Position behind = Position.parse("0:0:3,2:0:9");
-            try (Stream<RecordedEvent> events = client.read(Source.all()).after(behind).stream()) {
+            try (Stream<RecordedEvent> events =
+                    client.read(Source.all()).unordered().after(behind).stream()) {
                 assertComplete(
                         events.map(SpreadClusterTest::place).toList(), new int[] {4, 0, 10, 0});
             }
-            try (Stream<RecordedEvent> events = client.read(Source.all()).limit(37).stream()) {
+            try (Stream<RecordedEvent> events =
+                    client.read(Source.all()).unordered().limit(37).stream()) {
                 assertThat(events.map(SpreadClusterTest::place))
                         .hasSize(37)
                         .doesNotHaveDuplicates();
@@ -179,7 +182,7 @@ class SpreadClusterTest {
         void isReadOnlyAsFastAsItIsConsumed() {
             servers.forEach(it -> it.eventsPerMessage(1));
             append(300, big());
-            try (EventIterator events = client.read(Source.all()).iterator()) {
+            try (EventIterator events = client.read(Source.all()).unordered().iterator()) {
                 events.next();
                 await().during(Duration.ofMillis(300))
                         .until(() -> servers.stream().mapToInt(FakeServer::framesSent).sum() < 200);
@@ -201,7 +204,7 @@ class SpreadClusterTest {
                             .failFast()
                             .readTimeout(Duration.ofSeconds(3))
                             .build()) {
-                assertThatThrownBy(() -> hasty.read(Source.all()).stream().count())
+                assertThatThrownBy(() -> hasty.read(Source.all()).unordered().stream().count())
                         .isInstanceOf(RefusedException.class)
                         .hasMessageContaining("no node that holds partition 3")
                         .hasMessageContaining("cannot reach");
@@ -211,7 +214,7 @@ class SpreadClusterTest {
                             .servers(last)
                             .readTimeout(Duration.ofSeconds(3))
                             .build()) {
-                assertThatThrownBy(() -> patient.read(Source.all()).stream().count())
+                assertThatThrownBy(() -> patient.read(Source.all()).unordered().stream().count())
                         .isInstanceOf(RefusedException.class)
                         .hasMessageContaining("no node that holds partition 3 has answered for")
                         .hasMessageContaining("cannot reach");
@@ -228,7 +231,7 @@ class SpreadClusterTest {
                             .readTimeout(Duration.ofSeconds(3))
                             .build()) {
                 assertThatThrownBy(() ->
-                                patient.read(Source.all()).stream()
+                                patient.read(Source.all()).unordered().stream()
                                         .forEach(it -> seen.add(place(it))))
                         .isInstanceOf(RefusedException.class)
                         .hasMessageContaining("no node that holds partition 2 has answered for")
@@ -242,7 +245,7 @@ class SpreadClusterTest {
             FakeServer.cluster(servers, Collections.nCopies(COUNT, Set.of(0, 1, 2, 3)));
             append(100, "1");
             int asked = servers.get(0).routingRequests();
-            assertThat(client.read(Source.all()).stream()).hasSize(100);
+            assertThat(client.read(Source.all()).unordered().stream()).hasSize(100);
             assertThat(servers.get(0).readAlls()).containsExactly(List.of());
             assertThat(servers.subList(1, COUNT)).allMatch(it -> it.readAlls().isEmpty());
             assertThat(servers.get(0).routingRequests()).isEqualTo(asked);
@@ -251,7 +254,7 @@ class SpreadClusterTest {
         @Test
         void endsWhenItIsClosed() {
             append(100, "1");
-            EventIterator events = client.read(Source.all()).iterator();
+            EventIterator events = client.read(Source.all()).unordered().iterator();
             events.next();
             events.close();
             assertThat(events.hasNext()).isFalse();
@@ -298,7 +301,8 @@ class SpreadClusterTest {
         @Test
         void isCaughtUpOnceAllItsSharesAre() throws Exception {
             append(400, "1");
-            try (Subscription subscription = client.subscribe(Source.all()).start(handler)) {
+            try (Subscription subscription =
+                    client.subscribe(Source.all()).unordered().start(handler)) {
                 awaitCaughtUp();
                 assertThat(seenWhenCaughtUp).isEqualTo(400);
                 append(100, "2");
@@ -314,7 +318,8 @@ class SpreadClusterTest {
         @Test
         void continuesWhenNodesFailAndComeBack() throws Exception {
             append(200, "1");
-            try (Subscription subscription = client.subscribe(Source.all()).start(handler)) {
+            try (Subscription subscription =
+                    client.subscribe(Source.all()).unordered().start(handler)) {
                 awaitCaughtUp();
                 for (FakeServer server : servers.subList(1, COUNT)) {
                     server.stop();
@@ -344,7 +349,8 @@ class SpreadClusterTest {
         void isRebalancedWhenANodeIsBack() throws Exception {
             append(200, "1");
             try (RidgelineClient looking = looking();
-                    Subscription subscription = looking.subscribe(Source.all()).start(handler)) {
+                    Subscription subscription =
+                            looking.subscribe(Source.all()).unordered().start(handler)) {
                 awaitCaughtUp();
                 for (FakeServer server : servers.subList(1, COUNT)) {
                     int before = server.subscriptions();
@@ -374,7 +380,8 @@ class SpreadClusterTest {
             append(200, "1");
             FakeServer server = servers.get(2);
             try (RidgelineClient looking = looking();
-                    Subscription subscription = looking.subscribe(Source.all()).start(handler)) {
+                    Subscription subscription =
+                            looking.subscribe(Source.all()).unordered().start(handler)) {
                 awaitCaughtUp();
                 int before = server.subscriptions();
                 server.stop();
@@ -405,7 +412,8 @@ class SpreadClusterTest {
                         }
                         seen.add(place(event));
                     };
-            try (Subscription subscription = client.subscribe(Source.all()).start(slow)) {
+            try (Subscription subscription =
+                    client.subscribe(Source.all()).unordered().start(slow)) {
                 await().until(() -> servers.stream().allMatch(it -> it.framesSent() > 0));
                 assertThat(servers.stream().mapToInt(FakeServer::framesSent).sum()).isLessThan(200);
                 servers.get(2).stop();
@@ -420,7 +428,7 @@ class SpreadClusterTest {
             append(100, "1");
             int[] before = IntStream.range(0, COUNT).map(i -> store.partition(i).size()).toArray();
             try (Subscription subscription =
-                    client.subscribe(Source.all()).fromEnd().start(handler)) {
+                    client.subscribe(Source.all()).unordered().fromEnd().start(handler)) {
                 awaitCaughtUp();
                 assertThat(subscription.position().partitions())
                         .hasSize(COUNT)
@@ -441,7 +449,11 @@ class SpreadClusterTest {
             append(300, "1");
             List<String> afterwards = Collections.synchronizedList(new ArrayList<>());
             try (Subscription subscription =
-                    client.subscribe(Source.all()).type("T1").checkpointEvents(1).start(handler)) {
+                    client.subscribe(Source.all())
+                            .unordered()
+                            .type("T1")
+                            .checkpointEvents(1)
+                            .start(handler)) {
                 awaitCaughtUp();
                 assertThat(seen).hasSize(150).doesNotHaveDuplicates();
                 assertThat(checkpoints).isNotEmpty();
@@ -455,6 +467,7 @@ class SpreadClusterTest {
             }
             try (Subscription subscription =
                     client.subscribe(Source.all())
+                            .unordered()
                             .after(stored)
                             .start(event -> afterwards.add(event.dataText()))) {
                 append(50, "2");
@@ -467,7 +480,8 @@ class SpreadClusterTest {
         @Test
         void waitsForAPartitionWithoutARunningReplica() throws Exception {
             append(100, "1");
-            try (Subscription subscription = client.subscribe(Source.all()).start(handler)) {
+            try (Subscription subscription =
+                    client.subscribe(Source.all()).unordered().start(handler)) {
                 awaitCaughtUp();
                 List<FakeServer> holding = servers.subList(1, COUNT);
                 holding.forEach(FakeServer::stop);
@@ -487,7 +501,8 @@ class SpreadClusterTest {
         void continuesWithTheOtherPartitionsWhileOneCannotBeRead() {
             append(100, "1");
             servers.forEach(it -> it.unreadable(2));
-            try (Subscription subscription = client.subscribe(Source.all()).start(handler)) {
+            try (Subscription subscription =
+                    client.subscribe(Source.all()).unordered().start(handler)) {
                 await().until(() -> seen.size() == 100 - store.partition(2).size());
                 servers.get(3).stop();
                 append(100, "2");
@@ -503,7 +518,7 @@ class SpreadClusterTest {
         @Test
         void canBeClosedByAnyThread() throws Exception {
             append(50, "1");
-            Subscription subscription = client.subscribe(Source.all()).start(handler);
+            Subscription subscription = client.subscribe(Source.all()).unordered().start(handler);
             awaitCaughtUp();
             subscription.close();
             subscription.done().get(10, TimeUnit.SECONDS);
@@ -512,7 +527,7 @@ class SpreadClusterTest {
         @Test
         void endsWithTheClient() throws Exception {
             append(50, "1");
-            Subscription subscription = client.subscribe(Source.all()).start(handler);
+            Subscription subscription = client.subscribe(Source.all()).unordered().start(handler);
             awaitCaughtUp();
             client.close();
             await().until(subscription.done()::isDone);

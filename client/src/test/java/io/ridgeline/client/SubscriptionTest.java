@@ -97,6 +97,7 @@ class SubscriptionTest {
         Recorder second = new Recorder();
         try (Subscription _ =
                 client.subscribe(Source.all())
+                        .unordered()
                         .after(Position.parse(partition + ":0:4"))
                         .start(second)) {
             second.await(5);
@@ -121,12 +122,15 @@ class SubscriptionTest {
                         Source.stream("a"),
                         Source.partition(InMemoryEventStore.partitionOf("a")))) {
             Position position;
-            try (Subscription subscription = client.subscribe(source).fromEnd().start(_ -> {})) {
+            try (Subscription subscription =
+                    client.subscribe(source).unordered().fromEnd().start(_ -> {})) {
                 position = subscription.position();
             }
             long next = store.size();
             append("a", (int) next, (int) next + 1);
-            assertThat(client.read(source).after(position).stream().map(RecordedEvent::version))
+            assertThat(
+                            client.read(source).unordered().after(position).stream()
+                                    .map(RecordedEvent::version))
                     .as("%s", source)
                     .containsExactly(next);
         }
@@ -135,7 +139,8 @@ class SubscriptionTest {
     @Test
     void hasNoPositionAtTheEndOfAServerThatItHasNeverReached() {
         server.stop();
-        Subscription subscription = client.subscribe(Source.all()).fromEnd().start(recorder);
+        Subscription subscription =
+                client.subscribe(Source.all()).unordered().fromEnd().start(recorder);
         subscription.close();
         assertThatThrownBy(subscription::position).isInstanceOf(IllegalStateException.class);
     }
@@ -146,7 +151,7 @@ class SubscriptionTest {
         append("a", 0, 50);
         append("b", 0, 50);
         append("c", 0, 50);
-        try (Subscription _ = client.subscribe(Source.all()).start(recorder)) {
+        try (Subscription _ = client.subscribe(Source.all()).unordered().start(recorder)) {
             recorder.await(100);
             server.stop();
             server.restart();
@@ -211,6 +216,7 @@ class SubscriptionTest {
         client.append("order-4").event(EventData.json("Paid", "5").withTag("land", "de")).send();
         try (Subscription _ =
                 client.subscribe(Source.all())
+                        .unordered()
                         .streamPrefix("order-")
                         .type("Paid")
                         .tag("land", "de")
@@ -248,7 +254,8 @@ class SubscriptionTest {
                 }
                 Position end = follow(source, type, Position.START).position();
                 assertThat(follow(source, type, end).events()).isEmpty();
-                try (Stream<RecordedEvent> rest = client.read(source).after(end).stream()) {
+                try (Stream<RecordedEvent> rest =
+                        client.read(source).unordered().after(end).stream()) {
                     assertThat(rest).isEmpty();
                 }
             }
@@ -287,7 +294,7 @@ class SubscriptionTest {
                     }
                 };
         try (Subscription subscription =
-                client.subscribe(source).type(type).after(after).start(handler)) {
+                client.subscribe(source).unordered().type(type).after(after).start(handler)) {
             CompletableFuture.anyOf(caughtUp, subscription.done().exceptionally(end -> null))
                     .get(10, TimeUnit.SECONDS);
             return new Followed(events, subscription.position());
@@ -375,7 +382,7 @@ class SubscriptionTest {
 
     @Test
     void endsWithTheClient() throws Exception {
-        Subscription subscription = client.subscribe(Source.all()).start(recorder);
+        Subscription subscription = client.subscribe(Source.all()).unordered().start(recorder);
         assertThat(recorder.caughtUp.await(10, TimeUnit.SECONDS)).isTrue();
         client.close();
         await().until(subscription.done()::isDone);

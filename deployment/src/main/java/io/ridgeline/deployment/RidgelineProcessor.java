@@ -29,6 +29,7 @@ import io.ridgeline.runtime.node.quarkus.ManagementLoops;
 import io.ridgeline.runtime.provider.ProviderKind;
 import io.ridgeline.runtime.provider.ProviderRegistry;
 import io.vertx.core.http.impl.HttpServerImpl;
+import io.vertx.core.net.impl.TCPServerBase;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -142,6 +143,15 @@ final class RidgelineProcessor {
                 "further event loops for the management port",
                 HttpServerImpl.class.getName(),
                 ManagementLoops.OPTIONS_FIELD);
+    }
+
+    /// Lets [ManagementLoops] add TLS to a plain management port in native images.
+    @BuildStep
+    ReflectiveFieldBuildItem httpServerSocket() {
+        return new ReflectiveFieldBuildItem(
+                "optional TLS on the management port",
+                TCPServerBase.class.getName(),
+                ManagementLoops.SOCKET_FIELD);
     }
 
     /// Registers the bundled providers and fronts in native images, where the service loader finds

@@ -35,7 +35,7 @@ final class EmbeddedSettings {
                 });
         return NodeConfiguration.of(
                 new SmallRyeConfigBuilder()
-                        .withSources(new PropertiesConfigSource(settings, "source=settings", 100))
+                        .withSources(new PropertiesConfigSource(settings, "settings", 100))
                         .build(),
                 Map.of());
     }

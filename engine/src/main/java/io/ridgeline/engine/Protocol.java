@@ -55,9 +55,15 @@ public final class Protocol {
     /// From this version on, a node without logs may copy a whole bucket of another one.
     public static final int BUCKET_COPIES = 8;
 
+    /// The first log version whose groups have owners, which older nodes neither check nor keep.
+    public static final int GROUP_OWNERS = 9;
+
+    /// From this log version on, nodes enforce registered schemas by default.
+    public static final int ENFORCED_SCHEMAS = 9;
+
     /// The supported versions. A release that raises the highest one keeps the one before, so that
     /// nodes can be upgraded one after the other.
-    public static final ProtocolVersions VERSIONS = new ProtocolVersions(1, 8);
+    public static final ProtocolVersions VERSIONS = new ProtocolVersions(1, 9);
 
     private Protocol() {}
 }

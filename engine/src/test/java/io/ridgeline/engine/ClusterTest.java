@@ -92,6 +92,20 @@ class ClusterTest {
         cluster.assertReplicasEqual();
     }
 
+    @Test
+    void everyReplicaReportsOnceThatAStreamHasBegunUnderAKeyOfItsOwn() {
+        TestCluster cluster = started(3, 1);
+
+        var _ = cluster.append(cluster.coordinator(), event(1, "key", "x"), event(2, "s", "x"));
+        var _ = cluster.append(cluster.coordinator(), event(3, "s", "x"));
+        cluster.run(SECOND);
+
+        var begun = new EngineEvent.KeyedStreamBegun(cluster.partitions.getFirst(), "s");
+        assertThat(cluster.events)
+                .filteredOn(EngineEvent.KeyedStreamBegun.class::isInstance)
+                .containsExactly(begun, begun, begun);
+    }
+
     /// Entries that were kept for the whole copy survived young collections, and made them slow.
     @Test
     void theCoordinatorKeepsNoEntriesInMemoryForANodeThatCopiesTheBucket() {

@@ -26,7 +26,7 @@ public final class MemoryBucket implements LogBucket {
     }
 
     UUID nextStorageId() {
-        return new UUID(0x52696467L, ++storageIds);
+        return new UUID(++storageIds, 0x52696467L);
     }
 
     void markDirty() {

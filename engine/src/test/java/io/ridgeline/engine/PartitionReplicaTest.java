@@ -661,6 +661,56 @@ class PartitionReplicaTest {
         }
     }
 
+    /// The replica has asked C for the entries after 4@5, which C lacks.
+    @Nested
+    class AMismatch {
+        private final Header header = header(C, EPOCH + 1);
+        private final LogPosition end = at(6, EPOCH + 1);
+
+        private void ask() {
+            assertThat(replica.replyTo(C, new ReplicateWrite(header, end, at(3, EPOCH), List.of())))
+                    .anyMatch(PartitionSyncRequest.class::isInstance);
+        }
+
+        private void answer() {
+            replica.replyTo(
+                    C,
+                    new PartitionSyncResponse(
+                            header,
+                            SyncPurpose.FOLLOW,
+                            at(4, EPOCH),
+                            false,
+                            4,
+                            end,
+                            LogPosition.NONE,
+                            List.of(),
+                            false));
+        }
+
+        @Test
+        void stopsAReplicaThatHasConfirmedTheEntry() {
+            replica.replyTo(A, new ConfirmTransaction(header(A, EPOCH), at(4, EPOCH)));
+            ask();
+
+            answer();
+
+            assertThat(replica.role()).isEqualTo(Role.STOPPED);
+        }
+
+        @Test
+        void isHarmlessIfTheEntryWasReplacedMeanwhile() {
+            ask();
+            Entry start = ReplicaHarness.epochStart(4, EPOCH + 1, C);
+            replica.replyTo(
+                    C, new ReplicateWrite(header, at(3, EPOCH), start.position(), List.of(start)));
+            assertThat(replica.watermark()).isEqualTo(start.position());
+
+            answer();
+
+            assertThat(replica.role()).isEqualTo(Role.FOLLOWING);
+        }
+    }
+
     @Nested
     class AnAcknowledgement {
         private void ack(Header header, long index) {

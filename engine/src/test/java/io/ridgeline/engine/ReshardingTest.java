@@ -27,6 +27,7 @@ import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.event.Trim;
 import io.ridgeline.spi.quorum.Quorum;
 import io.ridgeline.spi.storage.Search;
+import io.ridgeline.spi.storage.support.TrimHistory;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -210,6 +211,25 @@ class ReshardingTest {
         execute(CHILD, new Trim(STREAM, 0, 0).toTransaction(new UUID(1, 1), 0));
 
         assertThat(firstSnapshotInParent()).isOne();
+    }
+
+    @Test
+    void theParentHoldsTheEventsOfATombstoneUntilTheirRelease() {
+        split();
+        execute(CHILD, Trim.tombstone(STREAM).toTransaction(Trim.Kind.HELD, new UUID(1, 1), 0));
+        assertThat(trimsInParent().firstVersionAt(Long.MAX_VALUE)).isOne();
+        assertThat(trimsInParent().freedEnd()).isZero();
+
+        execute(CHILD, new Trim(STREAM, 0, 0).toTransaction(Trim.Kind.RELEASE, new UUID(1, 2), 0));
+
+        assertThat(trimsInParent().freedEnd()).isOne();
+    }
+
+    private TrimHistory trimsInParent() {
+        return new TrimHistory(
+                Objects.requireNonNull(a.shard().reader(PARENT)),
+                STREAM,
+                status(a, PARENT).watermark().index());
     }
 
     @Test

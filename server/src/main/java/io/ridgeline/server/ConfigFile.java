@@ -45,7 +45,7 @@ public final class ConfigFile implements ConfigSourceProvider {
             properties
                     .stringPropertyNames()
                     .forEach(key -> values.put(key, properties.getProperty(key)));
-            return new PropertiesConfigSource(values, "source=" + file.toUri().toURL(), ORDINAL);
+            return new PropertiesConfigSource(values, file.toUri().toString(), ORDINAL);
         } catch (CharacterCodingException e) {
             throw new ConfigurationException(
                     file + " is not valid UTF-8; save it in that encoding", e);

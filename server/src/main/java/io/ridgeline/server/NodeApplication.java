@@ -36,7 +36,7 @@ public final class NodeApplication implements QuarkusApplication {
     @Override
     public int run(String... args) throws Exception {
         assembly.countConnections(port("quarkus.grpc.server.port"));
-        managementLoops.start();
+        managementLoops.start(assembly.optionalTls());
         // Replicas on other nodes may need time. Meanwhile, the health check reports that the node
         // is not ready.
         while (!node.isReady() && node.isAlive() && !node.hasFailed() && !node.isAskedToStop()) {

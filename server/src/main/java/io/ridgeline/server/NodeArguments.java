@@ -15,12 +15,14 @@ import java.util.stream.Stream;
 ///
 /// @param properties configuration keys from `-D` and other options
 /// @param dryRun whether `storage repair` changes nothing
+/// @param yes whether `storage repair` asks no question
 /// @param isCopy whether `storage repair` takes the data for an old copy
 /// @param partitions the partitions whose votes `storage repair` restores
 /// @param allPartitions whether it restores the votes of all partitions
 record NodeArguments(
         SortedMap<String, String> properties,
         boolean dryRun,
+        boolean yes,
         boolean isCopy,
         SortedSet<PartitionId> partitions,
         boolean allPartitions) {
@@ -38,9 +40,9 @@ record NodeArguments(
         }
         boolean dryRun = arguments.has("--dry-run");
         if (arguments.command() != ServerCommand.STORAGE_REPAIR
-                && (dryRun || arguments.has("--partitions"))) {
+                && (dryRun || arguments.has("--yes") || arguments.has("--partitions"))) {
             throw new UsageException(
-                    "--dry-run and --partitions are only for `ridgeline storage repair`");
+                    "--dry-run, --yes and --partitions are only for `ridgeline storage repair`");
         }
         boolean isCopy = arguments.has("--restored-copy");
         if (isCopy && arguments.command() != ServerCommand.STORAGE_REPAIR) {
@@ -58,6 +60,7 @@ record NodeArguments(
         return new NodeArguments(
                 arguments.properties("--data", "--host", "--port", "--management-port", "--node"),
                 dryRun,
+                arguments.has("--yes"),
                 isCopy,
                 partitions,
                 all);

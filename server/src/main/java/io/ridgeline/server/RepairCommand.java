@@ -5,18 +5,22 @@ import io.ridgeline.runtime.config.NodeConfiguration;
 import io.ridgeline.runtime.repair.StorageRepair;
 import io.ridgeline.runtime.repair.StorageRepair.Finding;
 import io.ridgeline.runtime.repair.StorageRepair.Report;
+import io.ridgeline.server.command.UsageException;
+import java.io.Console;
+import java.util.List;
 
 /// The command `storage repair`.
 final class RepairCommand {
     private RepairCommand() {}
 
     static int run(NodeArguments line, NodeConfiguration configuration, boolean json) {
-        Report report =
-                StorageRepair.run(
-                        configuration,
-                        line.dryRun(),
-                        line.isCopy(),
-                        partition -> line.allPartitions() || line.partitions().contains(partition));
+        if (!line.dryRun()
+                && !line.yes()
+                && !isConfirmed(repair(line, configuration, true), json)) {
+            System.err.println("nothing was changed");
+            return 1;
+        }
+        Report report = repair(line, configuration, line.dryRun());
         for (Finding finding : report.findings()) {
             System.out.println(json ? json(finding) : text(finding, line.dryRun()));
         }
@@ -28,6 +32,40 @@ final class RepairCommand {
                     line.dryRun() ? "; nothing was changed" : "");
         }
         return 0;
+    }
+
+    private static Report repair(
+            NodeArguments line, NodeConfiguration configuration, boolean dryRun) {
+        return StorageRepair.run(
+                configuration,
+                dryRun,
+                line.isCopy(),
+                partition -> line.allPartitions() || line.partitions().contains(partition));
+    }
+
+    /// Asks if a plan can lose events. Scripts cannot be asked, and need `--yes`.
+    @SuppressWarnings("SystemConsoleNull") // Java 25 has no console without a terminal.
+    static boolean isConfirmed(Report plan, boolean json) {
+        List<Finding> losses =
+                plan.findings().stream().filter(RepairCommand::canLoseEvents).toList();
+        if (losses.isEmpty()) {
+            return true;
+        }
+        Console console = System.console();
+        if (json || console == null || !console.isTerminal()) {
+            throw new UsageException(
+                    "this repair can lose events for good; check it with --dry-run, and then add --yes");
+        }
+        losses.forEach(finding -> System.err.println(text(finding, true)));
+        String answer = console.readLine("Really repair this data, which cannot be undone? [y/N] ");
+        return answer != null && answer.strip().matches("(?i)y|yes");
+    }
+
+    private static boolean canLoseEvents(Finding finding) {
+        return switch (finding.action()) {
+            case GAVE_UP, VOTE_RESTORED -> true;
+            case LEFT_TO_OTHERS, VOTE_REVOKED, FORKED -> false;
+        };
     }
 
     private static String json(Finding finding) {

@@ -5,6 +5,7 @@ import io.ridgeline.api.forms.Prefixes;
 import io.ridgeline.runtime.access.UserFile;
 import io.ridgeline.server.command.Arguments;
 import io.ridgeline.server.command.UsageException;
+import io.ridgeline.spi.config.PrivateFiles;
 import java.nio.file.Path;
 import java.util.SortedMap;
 import java.util.stream.Collectors;
@@ -51,11 +52,9 @@ final class UserCommand {
     private static void add(
             String name, String roles, @Nullable String streams, String file, boolean json) {
         String token = UserFile.addUser(Path.of(file), name, roles, streams);
+        PrivateFiles.restrictStandardOutput();
         Path absolute = Path.of(file).toAbsolutePath().normalize();
-        String server = System.getenv().getOrDefault("RIDGELINE_SERVER", "");
-        if (!server.isBlank()) {
-            warnOfIgnoredServer(name, absolute, server, json);
-        }
+
         if (json) {
             System.out.println(
                     new JsonFields().put("user", name).put("token", token).put("file", file));
@@ -72,21 +71,6 @@ final class UserCommand {
                         + "Nodes with ridgeline.auth.users="
                         + file
                         + " accept it within seconds; clients send it as RIDGELINE_TOKEN.\n"
-                        + "To add a user to all nodes of a running cluster, use --server.");
-    }
-
-    /// All client commands follow this variable, so its user probably meant the cluster.
-    private static void warnOfIgnoredServer(String name, Path file, String server, boolean json) {
-        String message =
-                ("RIDGELINE_SERVER is set, but 'user add' without --server changes only the local file %s."
-                                + " To add %s to the cluster instead, repeat the command with --server %s")
-                        .formatted(file, name, server);
-        System.err.println(
-                json
-                        ? new JsonFields()
-                                .put("warning", "SERVER_IGNORED")
-                                .put("message", message)
-                                .toString()
-                        : "warning: " + message);
+                        + "To add a user to all nodes of a running cluster, use --server or RIDGELINE_SERVER.");
     }
 }

@@ -182,8 +182,12 @@ class FilteredReadsTest {
                     }
                 };
         try (Subscription _ = subscription.start(handler)) {
+            // The releases of the trims may follow the last append.
             assertThat(caughtUp.get(1, TimeUnit.MINUTES).partitions())
-                    .isEqualTo(last.position().partitions());
+                    .containsOnlyKeys(last.partition())
+                    .allSatisfy((_, place) ->
+                            assertThat(place.sequence())
+                                    .isGreaterThanOrEqualTo(last.lastSequence()));
         }
         return events;
     }

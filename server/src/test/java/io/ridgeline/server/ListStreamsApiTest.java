@@ -63,7 +63,7 @@ class ListStreamsApiTest {
         client.append(a).partitionKey("k").event(event(4)).event(event(5)).stream(b)
                 .event(event(6))
                 .send();
-        int own = client.append(a).event(event(7)).send().partition();
+        int own = client.append(a).partitionKey(a).event(event(7)).send().partition();
 
         for (int limit : List.of(1, 2, 1_000)) {
             assertThat(pages(limit))

@@ -3,8 +3,12 @@ package io.ridgeline.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ridgeline.runtime.repair.StorageRepair.Action;
+import io.ridgeline.runtime.repair.StorageRepair.Finding;
+import io.ridgeline.runtime.repair.StorageRepair.Report;
 import io.ridgeline.server.command.Arguments;
 import io.ridgeline.spi.PartitionId;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class RepairOptionsTest {
@@ -27,5 +31,19 @@ class RepairOptionsTest {
         assertThat(repair("7").allPartitions()).isFalse();
         assertThatThrownBy(() -> NodeArguments.of(Arguments.parse("start", "--partitions", "all")))
                 .hasMessageContaining("only for `ridgeline storage repair`");
+    }
+
+    @Test
+    void aScriptNeedsConsentOnlyForARepairThatCanLoseEvents() {
+        for (Action action : Action.values()) {
+            Report plan =
+                    new Report(1, List.of(new Finding(new PartitionId(0), action, 1, 0, "test")));
+            if (action == Action.GAVE_UP || action == Action.VOTE_RESTORED) {
+                assertThatThrownBy(() -> RepairCommand.isConfirmed(plan, true))
+                        .hasMessageContaining("--yes");
+            } else {
+                assertThat(RepairCommand.isConfirmed(plan, true)).isTrue();
+            }
+        }
     }
 }

@@ -140,7 +140,7 @@ final class AggregateStreams {
     }
 
     private Tail readTail(String stream) {
-        Read backward = client.read(Source.stream(stream, context)).backward().linearizable();
+        Read backward = client.read(Source.stream(stream, context)).backward();
         RecordedEvent last = backward.first().orElse(null);
         if (last == null) {
             return Tail.EMPTY;

@@ -37,6 +37,7 @@ final class Snapshots {
         try {
             Appends.send(
                     client.append(stream)
+                            .partitionKey(stream)
                             .expect(Expect.version(lastVersion))
                             .event(StorageFormat.encode(snapshot, serializer)));
         } catch (VersionConflictException e) {
@@ -49,7 +50,7 @@ final class Snapshots {
 
     private void deleteOlder(String stream) {
         try {
-            client.trim(stream).keepLast(1).send();
+            client.trim(stream).partitionKey(stream).keepLast(1).send();
         } catch (AccessDeniedException e) {
             if (!hasWarned.getAndSet(true)) {
                 LOG.log(
@@ -60,7 +61,7 @@ final class Snapshots {
     }
 
     Optional<RecordedEvent> newest(String aggregate) {
-        return client.read(Source.stream(prefix + aggregate))
+        return client.read(Source.stream(prefix + aggregate, prefix + aggregate))
                 .backward()
                 .first()
                 .filter(it -> !it.isSkipped());

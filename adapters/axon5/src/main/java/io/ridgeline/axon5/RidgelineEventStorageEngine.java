@@ -172,8 +172,7 @@ public final class RidgelineEventStorageEngine implements EventStorageEngine {
     /// {@return the token before the first event}
     public CompletableFuture<TrackingToken> firstToken() {
         return resultOf(() -> {
-            try (EventIterator events =
-                    client.read(Source.key(context)).limit(1).linearizable().iterator()) {
+            try (EventIterator events = client.read(Source.key(context)).limit(1).iterator()) {
                 return events.hasNext()
                         ? new GlobalSequenceTrackingToken(offsets.of(events.next()))
                         : tokenOf(events.position());

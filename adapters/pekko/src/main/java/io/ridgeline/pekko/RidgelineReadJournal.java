@@ -120,7 +120,7 @@ public final class RidgelineReadJournal
         if (!format.isSpread()) {
             return client.read(key(format.context())).from(offset);
         }
-        Read read = client.read(all()).ordered().streamPrefix(format.stream(""));
+        Read read = client.read(all()).streamPrefix(format.stream(""));
         return offset == 0 ? read : read.afterOrdinal(offset);
     }
 
@@ -139,8 +139,7 @@ public final class RidgelineReadJournal
         if (!format.isSpread()) {
             return client.subscribe(key(format.context())).from(offset);
         }
-        SubscriptionBuilder builder =
-                client.subscribe(all()).ordered().streamPrefix(format.stream(""));
+        SubscriptionBuilder builder = client.subscribe(all()).streamPrefix(format.stream(""));
         return offset == 0 ? builder : builder.afterOrdinal(offset);
     }
 
@@ -186,8 +185,7 @@ public final class RidgelineReadJournal
 
     /// Pekko runs this source on its dispatcher for blocking I/O.
     private Source<RecordedEvent, NotUsed> current(Supplier<Read> read) {
-        return Source.unfoldResource(
-                () -> read.get().linearizable().iterator(), this::next, EventIterator::close);
+        return Source.unfoldResource(() -> read.get().iterator(), this::next, EventIterator::close);
     }
 
     private Optional<RecordedEvent> next(EventIterator events) {

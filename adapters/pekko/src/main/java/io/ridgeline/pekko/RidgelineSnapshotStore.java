@@ -144,7 +144,8 @@ public final class RidgelineSnapshotStore extends SnapshotStore {
                                         JOURNAL,
                                         streams.owner()))
                         .withCreated(Instant.ofEpochMilli(metadata.timestamp()));
-        Append append = client.append(streams.of(metadata.persistenceId())).event(event);
+        String stream = streams.of(metadata.persistenceId());
+        Append append = client.append(stream).partitionKey(stream).event(event);
         return run(metadata.persistenceId(), append::send);
     }
 
@@ -185,6 +186,7 @@ public final class RidgelineSnapshotStore extends SnapshotStore {
                         Long.toString(criteria.minTimestamp()));
         long deletion =
                 client.append(stream)
+                        .partitionKey(stream)
                         .event(EventData.json(DELETION, "{}").withMetadata(Events.json(bounds)))
                         .send()
                         .lastVersion();
@@ -192,7 +194,7 @@ public final class RidgelineSnapshotStore extends SnapshotStore {
                 remaining(persistenceId, backward(stream).from(deletion).stream())) {
             long oldest = snapshots.mapToLong(RecordedEvent::version).min().orElse(deletion + 1);
             if (oldest > 0) {
-                client.trim(stream).upTo(oldest - 1).send();
+                client.trim(stream).partitionKey(stream).upTo(oldest - 1).send();
             }
         }
     }
@@ -203,7 +205,7 @@ public final class RidgelineSnapshotStore extends SnapshotStore {
     }
 
     private Read backward(String stream) {
-        return client.read(Source.stream(stream)).backward().linearizable();
+        return client.read(Source.stream(stream, stream)).backward();
     }
 
     /// {@return the snapshots that are neither deleted nor overwritten, newest first}

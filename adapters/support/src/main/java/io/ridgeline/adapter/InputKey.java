@@ -1,6 +1,7 @@
 package io.ridgeline.adapter;
 
 import io.ridgeline.adapter.process.OnInput;
+import io.ridgeline.api.forms.Prefixes;
 import io.ridgeline.client.process.ProcessDefinition;
 import io.ridgeline.client.process.ProcessState;
 import io.ridgeline.client.typed.Changes;
@@ -42,11 +43,14 @@ final class InputKey {
                 components.put(record, component(method, record, declared.key()));
             }
         } else {
+            String beginning = Prefixes.withoutStar(prefix);
             ProjectionClass.require(
                     method,
                     selected.isEmpty()
                             || selected.stream()
-                                    .anyMatch(it -> prefix.startsWith(it) || it.startsWith(prefix)),
+                                    .map(Prefixes::withoutStar)
+                                    .anyMatch(it ->
+                                            beginning.startsWith(it) || it.startsWith(beginning)),
                     "has keyAfter %s, but the process selects only the streams %s"
                             .formatted(prefix, selected));
         }

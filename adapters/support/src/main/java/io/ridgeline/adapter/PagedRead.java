@@ -88,8 +88,7 @@ public final class PagedRead implements Iterator<RecordedEvent> {
     }
 
     private void fetch() {
-        try (EventIterator events =
-                reads.get().from(next).limit(PAGE_EVENTS_MAX).linearizable().iterator()) {
+        try (EventIterator events = reads.get().from(next).limit(PAGE_EVENTS_MAX).iterator()) {
             long bytes = 0;
             for (int count = 0; count < PAGE_EVENTS_MAX && bytes < PAGE_BYTES_MAX; count++) {
                 if (!events.hasNext()) {

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A second import of the same input therefore gets the same ids, even if lines were added
 /// anywhere, and equal lines remain different events. Line numbers would not do: a single inserted
-/// line would change all ids after it.
+/// line would change all ids after it. `import` also marks the ids of anonymous events with their
+/// input.
 final class EventIdGenerator {
     private final RepeatedLineCounter occurrences = new RepeatedLineCounter();
     private final EventHasher hasher = new EventHasher();

@@ -3,6 +3,7 @@ package io.ridgeline.admin.input;
 import com.fasterxml.jackson.core.JsonToken;
 import io.ridgeline.api.forms.Ids;
 import io.ridgeline.api.forms.JsonText;
+import io.ridgeline.api.forms.ReservedNames;
 import io.ridgeline.client.EventData;
 import io.ridgeline.client.Tag;
 import io.ridgeline.client.TransactionTag;
@@ -16,9 +17,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Reads events in the format that `ridgeline read --json` prints. Refuses unknown fields, because
@@ -27,12 +30,31 @@ public final class EventParser extends JsonSource {
     private static final String FIELDS =
             "stream, type, data, contentType, id, metadata, tags, timestamp, schemaId, partitionKey";
 
+    /// The fields that `null` leaves out, as the row of a table has it for an empty column.
+    private static final Set<String> OPTIONAL =
+            Set.of(
+                    "id",
+                    "timestamp",
+                    "tags",
+                    "contentType",
+                    "partitionKey",
+                    "schemaId",
+                    "dataText",
+                    "dataBase64",
+                    "metadataText",
+                    "metadataBase64");
+
+    /// A date that no time follows.
+    private static final Pattern DATE =
+            Pattern.compile("\\s*[+-]?[0-9]+-[0-9]{2}-[0-9]{2}(?![Tt ][0-9]).*");
+
     private final Function<String, Instant> timestamps;
     private final boolean nullIsEmpty;
     private final Defaults defaults;
     // The fields of the current event. Alternatives such as data and dataBase64 share a name.
     private final Map<String, Object> fields = new TreeMap<>();
     private List<Tag> tags = List.of();
+    private boolean hasTimeOfDay;
 
     /// Supplies the fields that an event leaves out.
     @FunctionalInterface
@@ -102,24 +124,23 @@ public final class EventParser extends JsonSource {
 
     @Override
     void field(String name) throws IOException {
+        if (parser.currentToken() == JsonToken.VALUE_NULL && OPTIONAL.contains(name)) {
+            return;
+        }
         switch (name) {
-            case "stream", "type" -> put(name, string(name));
-            case "contentType", "partitionKey" -> putUnlessNull(name);
+            case "stream", "type", "contentType", "partitionKey", "dataText", "metadataText" ->
+                    put(name, string(name));
             case "data", "metadata" -> {
                 boolean isEmpty = nullIsEmpty && parser.currentToken() == JsonToken.VALUE_NULL;
                 put(name, isEmpty ? "" : raw());
             }
-            case "dataText", "metadataText" -> put(name, string(name));
             case "dataBase64", "metadataBase64" -> put(name, base64(name));
-            case "id" -> {
-                if (parser.currentToken() != JsonToken.VALUE_NULL) {
-                    put(name, id(string(name)));
-                }
-            }
+            case "id" -> put(name, id(string(name)));
             case "timestamp" -> {
-                if (parser.currentToken() != JsonToken.VALUE_NULL) {
-                    put(name, timestamp());
-                }
+                put(name, timestamp());
+                hasTimeOfDay =
+                        parser.currentToken().isNumeric()
+                                || !DATE.matcher(parser.getText()).matches();
             }
             case "schemaId" -> put(name, schemaId());
             case "tags" -> tags();
@@ -140,12 +161,6 @@ public final class EventParser extends JsonSource {
     private void put(String name, Object value) {
         if (fields.put(name, value) != null) {
             throw wrong(name + " appears twice");
-        }
-    }
-
-    private void putUnlessNull(String name) throws IOException {
-        if (parser.currentToken() != JsonToken.VALUE_NULL) {
-            put(name, string(name));
         }
     }
 
@@ -190,9 +205,7 @@ public final class EventParser extends JsonSource {
 
     /// Reads an object of strings, or of arrays of strings for several tags with the same key.
     private void tags() throws IOException {
-        if (parser.currentToken() == JsonToken.VALUE_NULL) {
-            return;
-        } else if (parser.currentToken() != JsonToken.START_OBJECT) {
+        if (parser.currentToken() != JsonToken.START_OBJECT) {
             throw wrong(
                     "tags is not an object such as {\"genre\":[\"jazz\",\"live\"],\"land\":\"de\"}");
         }
@@ -202,12 +215,10 @@ public final class EventParser extends JsonSource {
             String key = unicode(parser.currentName());
             if (parser.nextToken() == JsonToken.START_ARRAY) {
                 while (parser.nextToken() != JsonToken.END_ARRAY) {
-                    found.add(new Tag(key, string("a value of the tag '" + key + "'")));
-                    requireFew(found.size(), "tags");
+                    addTag(found, key, "a value of the tag '" + key + "'");
                 }
             } else {
-                found.add(new Tag(key, string("tag '" + key + "'")));
-                requireFew(found.size(), "tags");
+                addTag(found, key, "tag '" + key + "'");
             }
         }
         if (found.stream().distinct().count() < found.size()) {
@@ -220,10 +231,20 @@ public final class EventParser extends JsonSource {
         tags = found;
     }
 
+    private void addTag(List<Tag> found, String key, String description) throws IOException {
+        if (parser.currentToken() != JsonToken.VALUE_NULL) {
+            found.add(new Tag(key, string(description)));
+            requireFew(found.size(), "tags");
+        }
+    }
+
     private byte[] content(String name) {
         Object json = fields.get(name);
         Object exact = fields.get(name + "Text");
         Object bytes = fields.get(name + "Base64");
+        if ("null".equals(json) && (exact != null || bytes != null)) {
+            json = null;
+        }
         if (bytes instanceof byte[] binary) {
             if (json != null || exact != null) {
                 throw wrong("%s and %sBase64 exclude each other".formatted(name, name));
@@ -243,6 +264,7 @@ public final class EventParser extends JsonSource {
     @Override
     void reset() {
         fields.clear();
+        hasTimeOfDay = false;
         tags = List.of();
     }
 
@@ -279,7 +301,13 @@ public final class EventParser extends JsonSource {
                         // Only in an export is the meaning of a version known.
                         fields.containsKey("sequence") || InputEvent.isEndType(type)
                                 ? (long) fields.getOrDefault("version", -1L)
-                                : -1);
+                                : -1,
+                        // The due time identifies a timer, and the other two types are no events.
+                        id == null
+                                && !hasTimeOfDay
+                                && !type.equals(ReservedNames.TIMER_TYPE)
+                                && !type.equals(ReservedNames.SKIPPED_TYPE)
+                                && !InputEvent.isEndType(type));
             } catch (IllegalStateException e) {
                 throw wrong(
                         "too many different events without an id in one input: give them ids, or"

@@ -11,8 +11,8 @@ import io.ridgeline.api.forms.JsonText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Base64;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Reads events from JSON: one object per line, objects over several lines, or one array. Invalid
@@ -70,7 +70,7 @@ public abstract class JsonSource implements EventSource {
     public final @Nullable InputEvent next() throws IOException {
         line = 0;
         try {
-            JsonToken token = parser.nextToken();
+            JsonToken token = started ? parser.nextToken() : firstToken();
             if (token == JsonToken.START_ARRAY && !started) {
                 inArray = true;
                 token = parser.nextToken();
@@ -93,13 +93,33 @@ public abstract class JsonSource implements EventSource {
         }
     }
 
+    private @Nullable JsonToken firstToken() throws IOException {
+        String problem = "";
+        try {
+            JsonToken token = parser.nextToken();
+            if (token == null || token.isStructStart()) {
+                return token;
+            }
+        } catch (JsonProcessingException e) {
+            String advice = JsonProblems.explain(e);
+            problem = advice.equals(JsonProblems.QUOTES) ? "" : " (" + advice + ")";
+        }
+        throw InputException.fatal(
+                parser.currentLocation().getLineNr(),
+                "the input does not begin with { or [%s: events must be JSON objects such as {\"stream\":\"s\",\"type\":\"T\"}, so convert CSV and other formats first"
+                        .formatted(problem));
+    }
+
     /// Reads the whole input as one object that has an array of events among its fields. Use it
     /// instead of [#next].
     ///
     /// @param eventsField the name of the array
-    /// @param others gets the name and the JSON text of each other field
+    /// @param others gives the receiver for the JSON texts of the elements of another field, which
+    ///   must be an array or null
     public final void readObject(
-            String eventsField, Consumer<InputEvent> events, BiConsumer<String, String> others)
+            String eventsField,
+            Consumer<InputEvent> events,
+            Function<String, Consumer<String>> others)
             throws IOException {
         try {
             if (parser.nextToken() != JsonToken.START_OBJECT) {
@@ -108,11 +128,17 @@ public abstract class JsonSource implements EventSource {
             while (parser.nextToken() == JsonToken.FIELD_NAME) {
                 String name = parser.currentName();
                 JsonToken value = parser.nextToken();
-                if (!name.equals(eventsField)) {
-                    others.accept(name, raw());
-                    text.release(parser.currentLocation().getCharOffset());
-                } else if (value != JsonToken.START_ARRAY) {
+                Consumer<String> other = name.equals(eventsField) ? null : others.apply(name);
+                if (other != null && value == JsonToken.VALUE_NULL) {
+                    continue;
+                }
+                if (value != JsonToken.START_ARRAY) {
                     throw InputException.fatal(lineOfToken(), name + " is not an array");
+                } else if (other != null) {
+                    while (parser.nextToken() != JsonToken.END_ARRAY) {
+                        other.accept(raw());
+                        text.release(parser.currentLocation().getCharOffset());
+                    }
                 } else {
                     while (parser.nextToken() != JsonToken.END_ARRAY) {
                         line = lineOfToken();
@@ -225,9 +251,10 @@ public abstract class JsonSource implements EventSource {
         return text.text(from, parser.currentLocation().getCharOffset());
     }
 
+    /// PostgreSQL and MIME break lines. The MIME decoder would also skip damaged characters.
     final byte[] base64(String name) throws IOException {
         try {
-            return Base64.getDecoder().decode(string(name));
+            return Base64.getDecoder().decode(string(name).replace("\r", "").replace("\n", ""));
         } catch (IllegalArgumentException e) {
             throw wrong(name + " is not Base64 (RFC 4648, with padding)");
         }

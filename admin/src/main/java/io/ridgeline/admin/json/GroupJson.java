@@ -18,6 +18,9 @@ public final class GroupJson {
                 .ifPresent(each -> json.put("affinity", each.name().toLowerCase(Locale.ROOT)));
         return json.put("state", group.state())
                 .putOrNull("pauseReason", group.pauseReason())
+                .putOrNull("owner", group.owner())
+                .put("grants", group.grants())
+                .putOrNull("gap", group.gap())
                 .putOrNull("problem", group.problem())
                 .put("selection", selection(group))
                 .put("attempts", group.attempts())

@@ -32,7 +32,8 @@ public final class ServerSyntax {
                     --config FILE           configuration file (conf/ridgeline.properties)
                     -Dkey=value             set any key; `config show` lists them
                     --dry-run               storage repair: change nothing, only report
-                    --restored-copy         storage repair: the data is a snapshot or copy; run this before it starts
+                    --yes                   storage repair: do not ask before it gives up events or restores votes
+                    --restored-copy         storage repair: the data is an older snapshot; run this before it starts
                     --partitions N,N,…|all  storage repair: restore their votes; first read "Damaged data"
                                             in docs/operating/repair.md
                     --json                  print results and errors as JSON, one object per line
@@ -65,8 +66,8 @@ public final class ServerSyntax {
                     -Dkey=value      set any key
                     --json           print JSON
 
-                    Without --server, this command edits a local file, even if RIDGELINE_SERVER is set.
-                    With --server, the user is added to all nodes of a running cluster instead. Manage those
+                    This command edits a local file. With --server, or with RIDGELINE_SERVER and neither --config
+                    nor -D, the user is added to all nodes of a running cluster instead. Manage those
                     with 'ridgeline user list', 'user rotate' and 'user remove', which have their own --help.
                     """);
 

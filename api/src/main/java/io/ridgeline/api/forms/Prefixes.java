@@ -1,17 +1,51 @@
 package io.ridgeline.api.forms;
 
-/// The beginnings of names. All protocols take a prefix literally, since a name may contain a `*`.
-/// Commands also accept the `*` that people write after it.
+import java.util.List;
+
+/// The beginnings of names. A prefix may end with a `*`, which stands for anything. So `order-` and
+/// `order-*` are the same, and `a**` selects the names that begin with `a*`.
+///
+/// A node reads each prefix of a request once, and stores only the beginning.
 public final class Prefixes {
     private Prefixes() {}
 
-    /// {@return whether a prefix ends with a `*`}
+    /// {@return whether a text ends with a `*`}
     public static boolean hasStar(String text) {
         return text.endsWith("*");
     }
 
-    /// {@return the prefix, if a last `*` stands for anything}
+    /// {@return a text without its last `*`}
     public static String withoutStar(String text) {
         return hasStar(text) ? text.substring(0, text.length() - 1) : text;
+    }
+
+    /// {@return whether a text ends with a space of any kind, which is usually a mistake}
+    public static boolean endsWithSpace(String text) {
+        return !text.isEmpty() && Character.isSpaceChar(text.charAt(text.length() - 1));
+    }
+
+    /// {@return the beginning that a prefix stands for}
+    ///
+    /// @throws IllegalArgumentException if the prefix ends with a space
+    public static String beginningOf(String prefix) {
+        if (endsWithSpace(prefix)) {
+            throw new IllegalArgumentException(
+                    "the prefix '%1$s' ends with a space; remove it, or write '%1$s*' if the names have it"
+                            .formatted(prefix));
+        }
+        return withoutStar(prefix);
+    }
+
+    /// {@return the beginnings for the prefixes of a filter; none if one of them is just a `*`}
+    ///
+    /// @throws IllegalArgumentException if a prefix ends with a space
+    public static List<String> beginningsOf(List<String> prefixes) {
+        List<String> beginnings = prefixes.stream().map(Prefixes::beginningOf).toList();
+        return prefixes.contains("*") ? List.of() : beginnings;
+    }
+
+    /// {@return the shortest prefix that stands for exactly this beginning}
+    public static String of(String beginning) {
+        return hasStar(beginning) || endsWithSpace(beginning) ? beginning + "*" : beginning;
     }
 }

@@ -21,6 +21,9 @@ public final class ReservedNames {
     /// The stream with the errors of the parked events of all groups.
     public static final String PARKED_ERRORS = "$groups/errors";
 
+    /// The stream with the requests for erasures, and its partition key.
+    public static final String ERASURE_REQUESTS = "$erasure-requests";
+
     /// The type of snapshots.
     public static final String SNAPSHOT_TYPE = "$snapshot";
 

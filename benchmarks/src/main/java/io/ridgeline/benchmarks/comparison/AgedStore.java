@@ -4,6 +4,7 @@ import io.ridgeline.benchmarks.process.Processes;
 import io.ridgeline.client.Appender;
 import io.ridgeline.client.EventData;
 import io.ridgeline.client.EventIterator;
+import io.ridgeline.client.Position;
 import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
@@ -180,7 +181,7 @@ record AgedStore(Path data, int streams, boolean hasTags) {
 
     static long count(RidgelineClient client, Source source, Predicate<RecordedEvent> isCounted) {
         long count = 0;
-        try (EventIterator events = client.read(source).iterator()) {
+        try (EventIterator events = client.read(source).atLeast(Position.START).iterator()) {
             while (events.hasNext()) {
                 count += isCounted.test(events.next()) ? 1 : 0;
             }

@@ -40,6 +40,7 @@ record CommandsTable(Path root, Path folder, int nodes, List<String> options) {
                                     root.resolve("ridgeline").toString(),
                                     "bench",
                                     "commands",
+                                    "--yes",
                                     "--json"));
             command.addAll(
                     List.of("--server", ridgeline.servers(), "--postgres", postgres.jdbcUrl()));

@@ -37,6 +37,7 @@ public final class Comparison implements Callable<Integer> {
                     Map.entry("--groups", List.of("--seconds")),
                     Map.entry("--projections", List.of()),
                     Map.entry("--timers", List.of()),
+                    Map.entry("--reads", List.of()),
                     Map.entry("--aged", List.of("--tags")),
                     Map.entry("--aged-growth", List.of()),
                     Map.entry("--background", List.of()),
@@ -77,6 +78,9 @@ public final class Comparison implements Callable<Integer> {
 
     @Option(names = "--timers", description = "Timers.")
     boolean timers;
+
+    @Option(names = "--reads", description = "The default guarantees of reads.")
+    boolean reads;
 
     @Option(
             names = "--aged",
@@ -223,6 +227,7 @@ public final class Comparison implements Callable<Integer> {
             case "--kurrentdb" -> new KurrentDbMigrationTable(root, folder).measure();
             case "--groups" -> new GroupsTable(root, folder, seconds).measure();
             case "--projections" -> ProjectionsTable.measure(root, folder);
+            case "--reads" -> ReadsTable.measure(root, folder);
             case "--timers" -> new TimersTable(root, folder).measure();
             case "--aged" -> new AgedTable(root, folder, agedMillions, hasTags).measure();
             case "--aged-growth" ->

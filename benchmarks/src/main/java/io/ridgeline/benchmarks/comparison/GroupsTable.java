@@ -119,7 +119,10 @@ final class GroupsTable {
         Turns.Side[] sides = {
             _ -> replay(client, client.group(newName()).exclusive()),
             _ -> replay(client, client.group(newName()).shared()),
-            _ -> replay(seen -> client.subscribe(Source.all()).start(_ -> seen.countDown())::close)
+            _ ->
+                    replay(seen ->
+                            client.subscribe(Source.all()).unordered().start(_ -> seen.countDown())
+                                    ::close)
         };
         Turns.take("warm-up", TURNS, sides);
         List<Measurement> medians =

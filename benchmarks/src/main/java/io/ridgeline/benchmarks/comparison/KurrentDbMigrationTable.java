@@ -51,19 +51,19 @@ final class KurrentDbMigrationTable {
             String url = "kurrentdb://" + source.servers() + "?tls=false";
             fill(source, 0, BLOCK_EVENTS);
             // This import is too slow for all events.
-            Measurement waiting = importFrom(url, BLOCK_EVENTS);
+            Measurement waiting = importFrom(url, BLOCK_EVENTS, "--sequential");
             fill(source, BLOCK_EVENTS, EVENTS);
             List<Measurement> replays = replays(url);
             List<Measurement> imports =
                     List.of(
                             waiting,
-                            importFrom(url, EVENTS, "--pipelined"),
+                            importFrom(url, EVENTS),
                             importFrom(url, EVENTS, "--unordered"));
             return "| work | events per second | ratio |\n| --- | --- | --- |\n"
                     + row("replay of `$all` with a prefix", replays, 0)
                     + row("replay of `$ce-` for that prefix, with resolved links", replays, 1)
-                    + row("import in order", imports, 0)
-                    + row("import with `--pipelined`", imports, 1)
+                    + row("import with `--sequential`", imports, 0)
+                    + row("import", imports, 1)
                     + row("import with `--unordered`", imports, 2);
         }
     }

@@ -91,7 +91,7 @@ final class RidgelineCluster implements AutoCloseable {
     }
 
     private List<String> bench(String what, String... more) {
-        List<String> command = new ArrayList<>(List.of(script, "bench", what, "--json"));
+        List<String> command = new ArrayList<>(List.of(script, "bench", what, "--yes", "--json"));
         command.addAll(List.of("--server", servers(), "--size", EVENT_BYTES));
         command.addAll(List.of("--warm-up", Integer.toString(warmUpSeconds)));
         command.addAll(List.of(more));

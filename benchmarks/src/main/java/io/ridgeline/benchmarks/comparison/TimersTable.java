@@ -120,6 +120,7 @@ final class TimersTable {
         Map<Integer, Long> millis = new ConcurrentHashMap<>();
         try (Subscription _ =
                 client.subscribe(Source.all())
+                        .unordered()
                         .type("Punctual")
                         .start(event -> {
                             int number = Integer.parseInt(event.stream().replace("punctual-", ""));

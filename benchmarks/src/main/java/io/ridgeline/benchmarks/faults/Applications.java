@@ -9,6 +9,7 @@ import io.kurrent.dbclient.StreamNotFoundException;
 import io.kurrent.dbclient.StreamState;
 import io.ridgeline.client.EventIterator;
 import io.ridgeline.client.Expect;
+import io.ridgeline.client.Position;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.RidgelineException;
 import io.ridgeline.client.Source;
@@ -43,7 +44,8 @@ final class Applications {
     /// Runs one command with the Java client.
     static void command(RidgelineClient client, String stream, String data) {
         long version = -1;
-        try (EventIterator events = client.read(Source.stream(stream)).iterator()) {
+        try (EventIterator events =
+                client.read(Source.stream(stream)).atLeast(Position.START).iterator()) {
             while (events.hasNext()) {
                 version = events.next().version();
             }

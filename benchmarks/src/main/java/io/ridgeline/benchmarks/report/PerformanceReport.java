@@ -41,6 +41,7 @@ public final class PerformanceReport {
                     new Section("groups", "--groups --seconds 2", null),
                     new Section("projections", "--projections", null),
                     new Section("timers", "--timers", null),
+                    new Section("reads", "--reads", null),
                     new Section(
                             "faults",
                             "--faults --seconds 20 --warm-up 45",

@@ -65,6 +65,20 @@ public final class BackupCommand {
                         "Copy all events again, so that 'backup prune' can later delete the backups before this one.")
         boolean isFull;
 
+        @Option(names = "--unencrypted", description = "Save to S3 without a key.")
+        boolean isUnencrypted;
+
+        @Override
+        void checkEncryption(boolean hasKey, boolean isRemote) {
+            if (hasKey && isUnencrypted) {
+                throw usage(
+                        "--unencrypted excludes --encryption-key-file and RIDGELINE_BACKUP_KEY");
+            } else if (isRemote && !hasKey && !isUnencrypted) {
+                throw usage(
+                        "a backup to S3 needs a key, in --encryption-key-file or RIDGELINE_BACKUP_KEY; to save without one, or to continue an unencrypted folder, add --unencrypted");
+            }
+        }
+
         @Override
         void run(BackupFolder folder, Progress progress) throws IOException {
             BackupWriter.Result result;

@@ -20,6 +20,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -33,6 +34,7 @@ import org.jspecify.annotations.Nullable;
 /// file beside the subfolder reveals the loss of all of it; backups of release 0.2 have none.
 ///
 /// After a prune, an empty file such as `backup-000008.first` names the first backup that counts.
+/// After a complete scrub, one such as `checked-8-0` has the values of [Scrubbed].
 ///
 /// Methods throw [BackupException] for damage, and [UncheckedIOException] for other failures.
 public final class BackupFolder {
@@ -42,6 +44,8 @@ public final class BackupFolder {
     private static final Pattern FIRST_MARKER = Pattern.compile("backup-([0-9]{6,9})\\.first");
     private static final Pattern ENTRY =
             Pattern.compile("backup-([0-9]{6,9})(\\.(?:complete|first)(?:\\.tmp)?)?");
+
+    private static final Pattern SCRUBBED = Pattern.compile("checked-([0-9]{1,9})-([0-9]{1,19})");
 
     private final BackupStore store;
     private final FileCodec codec;
@@ -141,6 +145,36 @@ public final class BackupFolder {
             store.delete(path);
         }
         store.sync("");
+    }
+
+    /// The erasures by tag that need no further scrub.
+    ///
+    /// @param backup the last backup that was searched for them
+    /// @param ordinal the commit time of the last one; 0 if there is none
+    record Scrubbed(int backup, long ordinal) {}
+
+    Scrubbed scrubbed() {
+        return list("").stream()
+                .map(SCRUBBED::matcher)
+                .filter(Matcher::matches)
+                .map(name ->
+                        new Scrubbed(
+                                Integer.parseInt(name.group(1)),
+                                Long.parseUnsignedLong(name.group(2))))
+                .max(Comparator.comparingInt(Scrubbed::backup))
+                .orElse(new Scrubbed(0, 0));
+    }
+
+    void setScrubbed(Scrubbed state) throws IOException {
+        String path = "checked-" + state.backup + "-" + state.ordinal;
+        List<String> earlier = list("").stream().filter(SCRUBBED.asMatchPredicate()).toList();
+        if (!earlier.contains(path)) {
+            store.write(path, new byte[0]);
+            store.sync("");
+            for (String each : earlier) {
+                store.delete(each);
+            }
+        }
     }
 
     /// {@return the folders of other programs that [#deleteBefore] has left}

@@ -30,11 +30,15 @@ abstract class BackupSubcommand extends Subcommand {
     /// @param progress must be closed before anything is printed
     abstract void run(BackupFolder folder, Progress progress) throws IOException;
 
+    /// Refuses a store and a key that the command must not use together.
+    void checkEncryption(boolean hasKey, boolean isRemote) {}
+
     @Override
     public final Integer call() throws IOException {
         BackupKey key = encryption.read(terminal());
         try (BackupStore store = openStore();
                 Progress progress = Progress.start(terminal(), !common.json, "events")) {
+            checkEncryption(key != null, store instanceof S3Store);
             try {
                 run(new BackupFolder(store, key), progress);
             } finally {

@@ -15,6 +15,7 @@ import io.ridgeline.client.Tag;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -36,7 +37,7 @@ final class ScrubCommand extends BackupSubcommand {
                     "copies and snapshots of this folder, and folders of other clusters, such as the one that this cluster was restored from",
                     "replicas of an S3 bucket, and earlier versions of objects that this user may not list",
                     "free blocks of the file system",
-                    "events that no erasure names: those that a recovery had given up, and trimmed ones whose tags the cluster had lost, unless --tag finds them",
+                    "events that no erasure names, unless --tag finds them: those that a recovery had given up, and trimmed ones that an erasure by tag has missed before release 0.6",
                     "stream names, partition keys and event types");
 
     @Mixin ServerOptions server = new ServerOptions();
@@ -56,8 +57,8 @@ final class ScrubCommand extends BackupSubcommand {
             paramLabel = "K=V",
             converter = TagConverter.class,
             description =
-                    "After 'erase --tag': also erase the trimmed events with this tag, which only the backups can still find.")
-    @Nullable Tag tag;
+                    "After 'erase --tag': also erase the trimmed events with this tag, which only the backups can still find. Give it once for each such erasure.")
+    List<Tag> tags = new ArrayList<>();
 
     @Option(
             names = "--keep-snapshots",
@@ -76,7 +77,7 @@ final class ScrubCommand extends BackupSubcommand {
 
     @Override
     void run(BackupFolder folder, Progress progress) throws IOException {
-        if (tag != null && isOffline) {
+        if (!tags.isEmpty() && isOffline) {
             throw usage("--tag needs the cluster, so it cannot be combined with --offline");
         }
         // The lock would create a folder whose name is mistyped.
@@ -92,7 +93,8 @@ final class ScrubCommand extends BackupSubcommand {
     private void scrub(@Nullable RidgelineClient client, BackupFolder folder, Progress progress)
             throws IOException {
         TaggedRemains tagged = new TaggedRemains();
-        if (client != null && tag != null) {
+        FolderScan scan = new FolderScan(folder, progress);
+        if (client != null && !tags.isEmpty()) {
             BackupWriter.requireSameCluster(
                     folder, new BackupChain(folder).newest(), client.backups().point(0));
             if (!dryRun) {
@@ -100,7 +102,7 @@ final class ScrubCommand extends BackupSubcommand {
                 BackupWriter.addIncrement(client, folder, counter(progress));
             }
             progress.next("files searched");
-            tagged.search(folder, tag, client, progress);
+            tagged.search(scan, tags, client);
             if (!keepsSnapshots) {
                 tagged.describeSnapshots(client)
                         .ifPresent(
@@ -117,6 +119,9 @@ final class ScrubCommand extends BackupSubcommand {
         if (client != null && dryRun) {
             addUnsaved(client, chain, erasures.known());
         }
+        progress.next("files searched");
+        TagErasures byTag = new TagErasures(folder, scan);
+        List<CommandTally.Shortfall> unresolved = byTag.unresolved(tags, erasures.known());
         progress.next("files checked");
         Scrub.Result result =
                 new Scrub(chain, erasures.known(), dryRun, Scrub.STEP_BYTES).run(progress);
@@ -128,7 +133,8 @@ final class ScrubCommand extends BackupSubcommand {
                         Stream.of(
                                         erasures.unreadable(),
                                         result.tally().notDone(),
-                                        tagged.unsearched(),
+                                        scan.unread(),
+                                        unresolved,
                                         unfinished(chain),
                                         erasures.known().events() == 0
                                                 ? List.<CommandTally.Shortfall>of()
@@ -140,6 +146,9 @@ final class ScrubCommand extends BackupSubcommand {
                                                         .toList())
                                 .flatMap(List::stream)
                                 .toList());
+        if (tally.isComplete() && !dryRun) {
+            byTag.resolve(chain.newest().number());
+        }
         consent.require(tally, terminal());
         print(chain.newest(), erasures.known().events(), result, tally);
     }

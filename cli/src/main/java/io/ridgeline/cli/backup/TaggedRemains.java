@@ -1,9 +1,6 @@
 package io.ridgeline.cli.backup;
 
 import io.ridgeline.api.forms.ReservedNames;
-import io.ridgeline.api.v1.StoredTransaction;
-import io.ridgeline.cli.output.CommandTally;
-import io.ridgeline.cli.output.WorkCounter;
 import io.ridgeline.client.Erase;
 import io.ridgeline.client.EraseResult;
 import io.ridgeline.client.EventKey;
@@ -20,14 +17,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// The events with a tag that a folder has, and that the cluster does not show any more. An erasure
-/// by tag can miss them: a trimmed event loses its tags when a replica frees its space.
+/// The events with some tags that a folder has, and that the cluster does not show any more. An
+/// erasure by tag can miss them: a trimmed event loses its tags when a replica frees its space.
 final class TaggedRemains {
     private final Set<Found> found = new LinkedHashSet<>();
-    private final Set<CommandTally.Shortfall> unsearched = new LinkedHashSet<>();
 
     /// The Java client's snapshots of the streams that have those events.
     private final Set<Found> snapshots = new LinkedHashSet<>();
@@ -35,15 +30,12 @@ final class TaggedRemains {
     private record Found(int partition, long sequence, StreamKey stream, EventKey event) {}
 
     /// Reads all files with events, and again if it finds any.
-    void search(BackupFolder folder, Tag tag, RidgelineClient client, WorkCounter progress) {
+    void search(FolderScan scan, List<Tag> tags, RidgelineClient client) {
         collect(
-                folder,
-                progress,
+                scan,
                 (_, event) ->
                         event.tags().stream()
-                                .anyMatch(each ->
-                                        each.key().equals(tag.key())
-                                                && each.value().equals(tag.value())),
+                                .anyMatch(each -> tags.contains(new Tag(each.key(), each.value()))),
                 found);
         // Makes the lookups include all saved events, so that a replica that lags cannot hide one.
         Position _ = client.end(Source.all());
@@ -56,7 +48,7 @@ final class TaggedRemains {
                                         ReservedNames.SNAPSHOT_PREFIX + each.stream.stream()))
                         .collect(Collectors.toSet());
         if (!ofSnapshots.isEmpty()) {
-            collect(folder, progress, (stream, _) -> ofSnapshots.contains(stream), snapshots);
+            collect(scan, (stream, _) -> ofSnapshots.contains(stream), snapshots);
         }
     }
 
@@ -72,38 +64,17 @@ final class TaggedRemains {
                 .anyMatch(timer -> timer.id().equals(found.event.id()));
     }
 
-    private void collect(
-            BackupFolder folder,
-            WorkCounter progress,
-            BiPredicate<StreamKey, Events> isWanted,
-            Set<Found> into) {
-        List<UnlistedFile> files =
-                IntStream.rangeClosed(folder.firstNumber(), folder.lastNumber())
-                        .boxed()
-                        .flatMap(backup -> UnlistedFile.of(folder, backup).stream())
-                        .toList();
-        progress.expect(files.size());
-        for (UnlistedFile file : files) {
-            try {
-                file.partition()
-                        .ifPresent(partition ->
-                                folder.transactionsAt(file.path())
-                                        .forEach(each -> collect(partition, each, isWanted, into)));
-            } catch (BackupException e) {
-                unsearched.add(
-                        new CommandTally.Shortfall(
-                                0, "a file was not searched for the tag: " + e.getMessage()));
-            }
-            progress.add(1);
-        }
+    private static void collect(
+            FolderScan scan, BiPredicate<StreamKey, Events> isWanted, Set<Found> into) {
+        scan.forEach(
+                1, (partition, transaction) -> collect(partition, transaction, isWanted, into));
     }
 
     private static void collect(
             int partition,
-            StoredTransaction stored,
+            Transaction transaction,
             BiPredicate<StreamKey, Events> isWanted,
             Set<Found> into) {
-        Transaction transaction = Transaction.parse(stored.getPayload().asReadOnlyByteBuffer());
         for (Events event = transaction.events(); event.next(); ) {
             StreamKey stream = transaction.streams().get(event.streamPlace());
             if (isWanted.test(stream, event)) {
@@ -145,9 +116,5 @@ final class TaggedRemains {
     void addTo(KnownErasures erasures) {
         Stream.concat(found.stream(), snapshots.stream())
                 .forEach(each -> erasures.add(each.partition, each.sequence, each.event.id()));
-    }
-
-    List<CommandTally.Shortfall> unsearched() {
-        return List.copyOf(unsearched);
     }
 }

@@ -2,6 +2,7 @@ package io.ridgeline.cli.bench;
 
 import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.cli.command.ClientCommand;
+import io.ridgeline.cli.command.Confirmation;
 import io.ridgeline.cli.command.PostgresUrl;
 import io.ridgeline.cli.output.Style;
 import io.ridgeline.cli.output.Table;
@@ -17,6 +18,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -168,6 +170,8 @@ public final class BenchCommand extends ClientCommand {
             description = "For commands: the number of turns for each median (${DEFAULT-VALUE}).")
     int rounds = 3;
 
+    @Mixin Confirmation confirmation = new Confirmation();
+
     @Override
     public Integer call() throws InterruptedException, IOException {
         requireMatchingOptions();
@@ -195,6 +199,14 @@ public final class BenchCommand extends ClientCommand {
         try (RidgelineClient probe = connect()) {
             // Fails at once if no server is reachable, instead of counting errors.
             probe.status();
+        }
+        boolean writes = what != What.read;
+        String action =
+                (writes ? "append events for good to" : "read")
+                        + " the cluster at "
+                        + server.addresses();
+        if ((writes || confirmation.dryRun) && !confirm(confirmation, action)) {
+            return 0;
         }
         List<BenchResult> results;
         try (RidgelineClient client = server.connectPatiently(terminal)) {

@@ -6,6 +6,7 @@ import io.ridgeline.client.Appender;
 import io.ridgeline.client.EventData;
 import io.ridgeline.client.EventIterator;
 import io.ridgeline.client.Expect;
+import io.ridgeline.client.Position;
 import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
@@ -55,7 +56,8 @@ final class RidgelineCommands implements CommandStore {
     public long run(int caller, String stream) {
         long version = -1;
         int state = 0;
-        try (EventIterator events = client.read(Source.stream(stream)).iterator()) {
+        try (EventIterator events =
+                client.read(Source.stream(stream)).atLeast(Position.START).iterator()) {
             while (events.hasNext()) {
                 RecordedEvent event = events.next();
                 version = event.version();

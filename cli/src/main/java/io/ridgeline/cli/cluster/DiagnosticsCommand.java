@@ -11,11 +11,11 @@ import io.ridgeline.cli.output.Units;
 import io.ridgeline.client.Monitoring;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.RidgelineException;
+import io.ridgeline.spi.config.PrivateFiles;
 import java.io.IOException;
+import java.nio.channels.Channels;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -121,7 +121,7 @@ public final class DiagnosticsCommand extends MonitoringCommand {
 
     private void write() {
         try (ZipOutputStream zip =
-                new ZipOutputStream(Files.newOutputStream(output, StandardOpenOption.CREATE_NEW))) {
+                new ZipOutputStream(Channels.newOutputStream(PrivateFiles.newFile(output)))) {
             for (Map.Entry<String, String> file : files.entrySet()) {
                 zip.putNextEntry(new ZipEntry(file.getKey()));
                 zip.write(file.getValue().getBytes(StandardCharsets.UTF_8));

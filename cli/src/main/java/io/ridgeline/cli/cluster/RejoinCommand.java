@@ -3,13 +3,13 @@ package io.ridgeline.cli.cluster;
 import io.ridgeline.admin.OperationContext;
 import io.ridgeline.admin.Rejoin;
 import io.ridgeline.admin.json.JsonLines;
+import io.ridgeline.spi.config.PrivateFiles;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -58,6 +58,9 @@ final class RejoinCommand extends PartitionSubcommand {
                     "A new file for the keys and ids of the events that only this node has erased. Lets it rejoin although these erasures cannot be repeated first.")
     @Nullable Path erasuresFile;
 
+    @Option(names = "--yes", description = "Do not ask.")
+    boolean yes;
+
     @Override
     int run(OperationContext context) throws IOException {
         List<Integer> named = numbers(partitions, all);
@@ -68,7 +71,11 @@ final class RejoinCommand extends PartitionSubcommand {
             requireNew(file);
             requireNew(erasuresFile);
         }
-        Rejoin plan = saveErasures(Rejoin.plan(context, node, named));
+        Rejoin found = Rejoin.plan(context, node, named);
+        if (!dryRun && !yes) {
+            requireConsent("delete the fenced replicas of node " + node, "nothing was changed");
+        }
+        Rejoin plan = saveErasures(found);
         if (dryRun) {
             print("", plan.export(context, _ -> {}));
         } else if (file == null) {
@@ -92,9 +99,7 @@ final class RejoinCommand extends PartitionSubcommand {
 
     /// The file will be the last copy, so it never replaces another export, and is synced.
     private Rejoin save(Path path, Function<JsonLines, Rejoin> export) throws IOException {
-        try (FileChannel channel =
-                        FileChannel.open(
-                                path, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+        try (FileChannel channel = PrivateFiles.newFile(path);
                 FileChannel folder = FileChannel.open(path.toAbsolutePath().resolveSibling("."))) {
             JsonLines lines = new JsonLines(Channels.newOutputStream(channel));
             try {

@@ -6,6 +6,7 @@ import io.ridgeline.admin.json.ClientJson;
 import io.ridgeline.api.forms.Release;
 import io.ridgeline.cli.command.ClientCommand;
 import io.ridgeline.cli.command.CommandGroup;
+import io.ridgeline.cli.command.Confirmation;
 import io.ridgeline.cli.command.MonitoringCommand;
 import io.ridgeline.cli.output.Style;
 import io.ridgeline.cli.output.Table;
@@ -17,7 +18,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
+import picocli.CommandLine.Mixin;
 
 @Command(
         name = "upgrade",
@@ -104,13 +105,7 @@ public final class UpgradeCommand extends CommandGroup {
                         + " partitions could not be finished; the command can be repeated."
             })
     static final class Finish extends ClientCommand {
-        private static final String WARNING =
-                "The nodes cannot go back to the earlier release afterwards.";
-
-        @Option(
-                names = {"-y", "--yes"},
-                description = "Do not ask for confirmation.")
-        boolean confirmed;
+        @Mixin Confirmation confirmation = new Confirmation();
 
         @Override
         public Integer call() {
@@ -121,21 +116,17 @@ public final class UpgradeCommand extends CommandGroup {
                 if (plan.before().isFinished()) {
                     return report("nothing to do", plan);
                 }
-                if (!isConfirmed(terminal)) {
-                    terminal.err().println("Nothing was changed.");
-                    return 1;
+                plan.details().forEach(line -> terminal.warn("SCHEMA_MISMATCH", line));
+                if (confirmation.dryRun && !plan.problems().isEmpty()) {
+                    return report("dry run", plan);
                 }
-                return report("finished", plan.run(context));
+                return confirm(
+                                confirmation,
+                                "finish the upgrade, after which the nodes cannot go back to the earlier release",
+                                plan.toJson())
+                        ? report("finished", plan.run(context))
+                        : 0;
             }
-        }
-
-        private boolean isConfirmed(Terminal terminal) {
-            if (confirmed) {
-                return true;
-            } else if (common.json || !terminal.canAsk()) {
-                throw usage(WARNING + " Confirm this with --yes.");
-            }
-            return terminal.confirm(WARNING + " Continue?");
         }
 
         private int report(String success, Upgrade result) {

@@ -4,11 +4,13 @@ import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.api.v1.UserChange;
 import io.ridgeline.api.v1.UserInfo;
 import io.ridgeline.cli.command.CommonOptions;
+import io.ridgeline.cli.command.Confirmation;
 import io.ridgeline.cli.command.Converters;
 import io.ridgeline.cli.command.DurationConverter;
 import io.ridgeline.cli.command.MonitoringCommand;
 import io.ridgeline.cli.command.Prefix;
 import io.ridgeline.cli.output.Table;
+import io.ridgeline.cli.output.UserError;
 import io.ridgeline.client.Outcome;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.RidgelineException;
@@ -17,6 +19,7 @@ import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -50,6 +53,7 @@ public final class UserCommand {
         final void change(String done, String token, Supplier<UserChange> command) {
             JsonFields fields = new JsonFields().put("user", name);
             if (!token.isEmpty()) {
+                terminal().keepOutputPrivate();
                 fields.put("token", token);
             }
             UserChange change;
@@ -93,12 +97,27 @@ public final class UserCommand {
         }
     }
 
+    /// A change that ends tokens. They are stored nowhere, so it cannot be undone.
+    @Command
+    abstract static class Revocation extends Change {
+        @Mixin Confirmation confirmation = new Confirmation();
+
+        final boolean confirm(RidgelineClient client, String action) {
+            if (confirmation.dryRun
+                    && client.users().list().stream()
+                            .noneMatch(user -> user.getName().equals(name))) {
+                throw new UserError("NOT_FOUND", "there is no user " + name, Map.of("user", name));
+            }
+            return confirm(confirmation, action);
+        }
+    }
+
     @Command(
             name = "add",
             description = "Add a user, and print its token.",
             footer = {
                 "",
-                "Without --server, the user is added to a file instead; see 'ridgeline user --help'."
+                "Without --server and RIDGELINE_SERVER, the user is added to a file instead; see 'ridgeline user --help'."
             })
     static final class Add extends Change {
         @Option(
@@ -141,7 +160,7 @@ public final class UserCommand {
                             .setCertificate(certificate)
                             .setSubject(subject);
             if (!streams.equals(List.of(new Prefix("*")))) {
-                streams.forEach(prefix -> user.addStreams(prefix.withoutStar()));
+                streams.forEach(prefix -> user.addStreams(prefix.shortest()));
             }
             String token = certificate.isEmpty() && subject.isEmpty() ? Users.newToken() : "";
             change("Added user", token, () -> client.users().add(user.build(), token));
@@ -172,17 +191,19 @@ public final class UserCommand {
     @Command(
             name = "remove",
             description = "Remove a user, also one from a file, and end its open calls.")
-    static final class Remove extends Change {
+    static final class Remove extends Revocation {
         @Override
         protected void run(RidgelineClient client) {
-            change("Removed user", "", () -> client.users().remove(name));
+            if (confirm(client, "remove user " + name)) {
+                change("Removed user", "", () -> client.users().remove(name));
+            }
         }
     }
 
     @Command(
             name = "rotate",
             description = "Replace the tokens of a user by a new one, and print it.")
-    static final class Rotate extends Change {
+    static final class Rotate extends Revocation {
         @Option(
                 names = "--grace",
                 paramLabel = "DURATION",
@@ -193,6 +214,9 @@ public final class UserCommand {
 
         @Override
         protected void run(RidgelineClient client) {
+            if (!confirm(client, "replace the tokens of user " + name)) {
+                return;
+            }
             String token = Users.newToken();
             change(
                     "Replaced the token of user",

@@ -88,7 +88,12 @@ public abstract class ConnectionOptions {
     /// {@return the advice if no node answers}
     public String nextStep() {
         return "check that the nodes at %s run, or wait longer with --timeout"
-                .formatted(servers == null ? DEFAULT : servers.addresses());
+                .formatted(addresses());
+    }
+
+    /// {@return the servers, once they are connected}
+    public String addresses() {
+        return servers == null ? DEFAULT : servers.addresses();
     }
 
     /// Like [#connect], for commands that usually follow the start of a cluster. They also wait

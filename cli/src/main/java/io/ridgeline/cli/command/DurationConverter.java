@@ -9,8 +9,9 @@ import picocli.CommandLine.TypeConversionException;
 /// Reads durations as in a node's configuration, where `10` and `10s` are ten seconds, and as other
 /// tools write them: `1.5s`, `1m30s`, `2 min` or `PT10S`.
 public final class DurationConverter implements ITypeConverter<Duration> {
-    /// Longer ones would overflow the nanoseconds of a deadline.
-    private static final Duration LONGEST = Duration.ofDays(36_500);
+    /// That is 100 years, the limit of delays. Much longer ones would overflow the nanoseconds of a
+    /// deadline.
+    private static final Duration LONGEST = Duration.ofDays(36_525);
 
     /// Creates a converter.
     public DurationConverter() {}
@@ -25,8 +26,10 @@ public final class DurationConverter implements ITypeConverter<Duration> {
         }
         if (duration.compareTo(Duration.ofMillis(1)) < 0) {
             throw refusal(text);
+        } else if (duration.compareTo(LONGEST) > 0) {
+            throw new TypeConversionException("'" + text + "' is more than 100 years");
         }
-        return duration.compareTo(LONGEST) > 0 ? LONGEST : duration.truncatedTo(ChronoUnit.MILLIS);
+        return duration.truncatedTo(ChronoUnit.MILLIS);
     }
 
     private static TypeConversionException refusal(String text) {

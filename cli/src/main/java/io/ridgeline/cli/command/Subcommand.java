@@ -43,6 +43,24 @@ public abstract class Subcommand implements Callable<Integer> {
         terminal().flush();
     }
 
+    /// Prints an action in a dry run, and otherwise asks for it unless `--yes` is given.
+    ///
+    /// @param action such as `remove user shop`
+    /// @return false in a dry run
+    protected final boolean confirm(Confirmation confirmation, String action) {
+        return confirm(confirmation, action, new JsonFields());
+    }
+
+    /// Like [#confirm(Confirmation, String)], with the fields that a dry run prints as JSON.
+    protected final boolean confirm(Confirmation confirmation, String action, JsonFields plan) {
+        if (confirmation.dryRun) {
+            print("dry run", "would " + action, plan.put("dryRun", true).put("action", action));
+        } else if (!confirmation.yes) {
+            requireConsent(action, "nothing was changed");
+        }
+        return !confirmation.dryRun;
+    }
+
     /// Returns once the user has agreed to an action. Scripts cannot be asked, and need `--yes`.
     ///
     /// @param otherwise the message if the user declines

@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
-/// The file in which `subscribe` keeps its position, or with `--ordered` its checkpoint.
+/// The file in which `subscribe` keeps its position, or with `--all` its checkpoint.
 record CheckpointFile(Path path) {
     private static final Pattern CHECKPOINT = Pattern.compile("[A-Za-z0-9_.-]{16,}");
 
@@ -46,7 +46,7 @@ record CheckpointFile(Path path) {
                     path
                             + ": its content is not a position; "
                             + (isCheckpoint
-                                    ? "if --all --ordered has written it, give these options again. Otherwise, "
+                                    ? "if --all has written it, give that again, without --no-ordered. Otherwise, "
                                     : "")
                             + "check the path, or choose a new file",
                     e);

@@ -3,8 +3,8 @@ package io.ridgeline.cli.events;
 import io.ridgeline.admin.Plurals;
 import io.ridgeline.admin.json.ErasureJson;
 import io.ridgeline.admin.json.JsonFields;
-import io.ridgeline.api.forms.ReservedNames;
 import io.ridgeline.cli.command.Confirmation;
+import io.ridgeline.cli.command.ConsentOption;
 import io.ridgeline.cli.command.Converters;
 import io.ridgeline.cli.command.ServerOptions;
 import io.ridgeline.cli.command.Subcommand;
@@ -18,8 +18,8 @@ import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.Outcome;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.RidgelineException;
-import io.ridgeline.client.Source;
 import io.ridgeline.client.Tag;
+import io.ridgeline.client.projection.Projections;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.Locale;
@@ -100,7 +100,7 @@ public final class EraseCommand extends Subcommand {
     @Option(
             names = "--wait",
             description =
-                    "Wait until all nodes have destroyed the content, also those that are down.")
+                    "Wait until all nodes have destroyed the content, also those that are down, and all projections have handled it.")
     boolean waits;
 
     @Mixin Confirmation confirmation = new Confirmation();
@@ -132,10 +132,9 @@ public final class EraseCommand extends Subcommand {
             }
             // A receipt covers only the erasures before it, so the search comes first.
             long remaining = selections > 0 ? client.erasures().preview(selection()).events() : 0;
-            if (onlyReceipt && remaining == 0) {
-                requireExisting(client);
-            }
+
             ErasureReceipt receipt = awaitReceipt(client.erasures());
+
             if (selections > 0) {
                 if (waits && remaining == 0) {
                     // A recovery can undo the erasure during a long wait.
@@ -147,6 +146,18 @@ public final class EraseCommand extends Subcommand {
                 printJson(json.put("receipt", ErasureJson.receipt(receipt, remaining)));
             } else {
                 print(receipt, remaining);
+            }
+            if (waits && remaining == 0 && receipt.isFinished()) {
+                // The receipt covers only the nodes, so it is printed before this wait.
+                terminal().flush();
+                awaitProjections(client);
+                if (selections > 0 && client.erasures().preview(selection()).events() > 0) {
+                    terminal()
+                            .warn(
+                                    ConsentOption.INCOMPLETE,
+                                    "a recovery has undone the erasure meanwhile; repeat it");
+                    return 1;
+                }
             }
             return (remaining == 0 && receipt.isFinished()) || !(waits || onlyReceipt) ? 0 : 1;
         }
@@ -165,39 +176,6 @@ public final class EraseCommand extends Subcommand {
         events = id == null ? events : events.withId(id);
         events = keepsSnapshots ? events.keepingSnapshots() : events;
         return partitionKey == null ? events : events.underKey(partitionKey);
-    }
-
-    /// Refuses a stream or key that has never had events, since it is probably misspelt. Other
-    /// selections are not checked; erased events lose their tags, so a used tag can look unknown.
-    private void requireExisting(RidgelineClient client) {
-        try {
-            if (stream != null && !hasHadEvents(client, stream)) {
-                throw new UserError(
-                        "NOT_FOUND",
-                        "stream '%s' has never had events, so nothing is erased; check its name and --partition-key"
-                                .formatted(stream),
-                        Map.of("stream", stream));
-            }
-            // An erasure leaves notices under the key, even if all its events were trimmed.
-            if (key != null && client.read(Source.key(key)).erasureNotices().first().isEmpty()) {
-                throw new UserError(
-                        "NOT_FOUND",
-                        "partition key '%s' has no events, so nothing is erased; check its name"
-                                .formatted(key),
-                        Map.of("key", key));
-            }
-        } catch (RidgelineException e) {
-            // An eraser need not have the right to read.
-            if (e.code() != ErrorCode.PERMISSION_DENIED) {
-                throw e;
-            }
-        }
-    }
-
-    private boolean hasHadEvents(RidgelineClient client, String name) {
-        String under = Objects.requireNonNullElse(partitionKey, name);
-        return Stream.of(name, ReservedNames.METADATA_PREFIX + name)
-                .anyMatch(each -> client.range(each, under).lastVersion() >= 0);
     }
 
     private JsonFields erase(RidgelineClient client) {
@@ -222,9 +200,7 @@ public final class EraseCommand extends Subcommand {
                             Map.of("id", String.valueOf(id)))
                     : e;
         }
-        if (result.events() == 0) {
-            requireExisting(client);
-        }
+
         if (!common.json) {
             print("erased", describe(result), new JsonFields());
             printLine("id: " + id);
@@ -232,10 +208,9 @@ public final class EraseCommand extends Subcommand {
         if (result.events() == 0) {
             terminal()
                     .note(
-                            "nothing matches, or it is erased already"
-                                    + (stream != null && partitionKey == null
-                                            ? "; a stream under another key needs --partition-key"
-                                            : ""));
+                            tag == null
+                                    ? "it is erased already"
+                                    : "nothing has this tag, or it is erased already");
         }
         return ErasureJson.result(result, false).put("id", String.valueOf(id));
     }
@@ -270,6 +245,22 @@ public final class EraseCommand extends Subcommand {
                 printed = remaining;
             }
             Thread.sleep(POLL_INTERVAL);
+        }
+    }
+
+    private static void awaitProjections(RidgelineClient client) {
+        try {
+            var _ = Projections.of(client).awaitErasures(ChronoUnit.YEARS.getDuration());
+        } catch (RidgelineException e) {
+            throw UserError.of(
+                    e,
+                    "the nodes are finished, but projections may have copies%s: %s"
+                            .formatted(
+                                    e.code() == ErrorCode.PERMISSION_DENIED
+                                            ? ", and only the role reader can wait for them"
+                                            : "",
+                                    e.getMessage()),
+                    Map.of());
         }
     }
 

@@ -4,11 +4,13 @@ import io.ridgeline.admin.OperationContext;
 import io.ridgeline.admin.Skip;
 import io.ridgeline.cli.command.ClientCommand;
 import io.ridgeline.cli.command.CommandGroup;
+import io.ridgeline.cli.command.Confirmation;
 import io.ridgeline.cli.command.Converters;
 import io.ridgeline.client.Position;
 import io.ridgeline.client.RidgelineClient;
 import java.util.Map;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -43,12 +45,25 @@ public final class EventCommand extends CommandGroup {
                 description = "The reason, which is stored; at most 500 characters.")
         String reason = "";
 
+        @Mixin Confirmation confirmation = new Confirmation();
+
         @Override
         public Integer call() {
             Map.Entry<Integer, Position.Place> event = event();
             Skip skip = new Skip(event.getKey(), event.getValue());
             try (RidgelineClient client = connect()) {
-                skip.run(new OperationContext(client, false), reason);
+                OperationContext context = new OperationContext(client, false);
+                if (confirmation.dryRun) {
+                    // Fails for a position beyond the end, as the skip would.
+                    Skip _ = Skip.plan(context, skip.partition(), skip.place().sequence());
+                }
+                if (!confirm(
+                        confirmation,
+                        "hide the event at " + position + " for good",
+                        skip.toJson())) {
+                    return 0;
+                }
+                skip.run(context, reason);
             }
             print("skipped", position.toString(), skip.toJson());
             return 0;

@@ -14,6 +14,7 @@ public final class EventPrinter {
     public EventPrinter(Terminal terminal, boolean json) {
         this.terminal = terminal;
         this.json = json;
+        terminal.keepOutputPrivate();
         this.lines = new JsonLines(terminal.out());
         this.text = new EventFormatter(terminal.outStyle());
     }

@@ -45,10 +45,14 @@ public final class ReadCommand extends ClientCommand {
     @Option(names = "--limit", paramLabel = "N", description = "The maximum number of events.")
     @Nullable String limit;
 
-    @Option(
-            names = "--backward",
-            description = "Print the newest events first. With --all, it implies --ordered.")
+    @Option(names = "--backward", description = "Print the newest events first.")
     boolean backward;
+
+    @Option(
+            names = "--local",
+            description =
+                    "Print what the node has, also without a quorum. Acknowledged events may be missing. Implies --no-ordered.")
+    boolean local;
 
     @Option(
             names = "--since",
@@ -69,7 +73,7 @@ public final class ReadCommand extends ClientCommand {
             throw source.wrong(
                     "--all --backward cannot begin at --from; use --after-ordinal, --from-time or --from-checkpoint");
         }
-        boolean isOrdered = order.check(source, from != null) || (all && backward);
+        boolean isOrdered = order.check(source, from != null, !local);
         Position after = from != null && from.contains(":") ? Position.parse(from) : null;
         if (backward && after != null) {
             throw source.wrong("--backward needs a number in --from, not a position");
@@ -82,8 +86,13 @@ public final class ReadCommand extends ClientCommand {
                 order.time == null ? null : times.resolve("--from-time", order.time, terminal);
         try (RidgelineClient client = connect()) {
             Read read = client.read(what);
+            if (local) {
+                read.local();
+            }
             if (isOrdered) {
                 read.ordered();
+            } else {
+                read.unordered();
             }
             if (backward) {
                 read.backward();

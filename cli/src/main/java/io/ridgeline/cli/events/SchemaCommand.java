@@ -34,10 +34,7 @@ import picocli.CommandLine.Parameters;
         name = "schema",
         description = "Register, check and list the schemas of event types.",
         synopsisSubcommandLabel = "COMMAND",
-        footer = {
-            "",
-            "Nodes check appended events if ridgeline.schema.validation is warn or enforce."
-        },
+        footer = {"", "Once a type has a schema, nodes refuse its events unless they match."},
         subcommands = {
             SchemaCommand.Register.class,
             SchemaCommand.Check.class,

@@ -31,9 +31,6 @@ public final class StreamsCommand extends ClientCommand {
             description = "Only streams whose names begin with this, as in orders- or 'orders-*'.")
     @Nullable Prefix prefix;
 
-    @Option(names = "--literal", description = "A * at the end of --prefix is part of the names.")
-    boolean literal;
-
     @Option(names = "--limit", paramLabel = "N", description = "At most this number of streams.")
     long limit = Long.MAX_VALUE;
 
@@ -54,12 +51,7 @@ public final class StreamsCommand extends ClientCommand {
         long left = limit;
         try (RidgelineClient client = connect();
                 Progress progress = Progress.start(terminal, !common.json, "streams found")) {
-            String beginning =
-                    prefix == null
-                            ? ""
-                            : literal
-                                    ? prefix.text()
-                                    : prefix.resolve(text -> exists(client, text), terminal);
+            String beginning = prefix == null ? "" : prefix.shortest();
             do {
                 StreamPage page =
                         client.streams(beginning, token, (int) Math.min(left, PAGE_STREAMS));
@@ -81,14 +73,6 @@ public final class StreamsCommand extends ClientCommand {
             terminal.line("no streams");
         }
         return 0;
-    }
-
-    private static boolean exists(RidgelineClient client, String beginning) {
-        StreamPage page = client.streams(beginning, "", 1);
-        while (page.streams().isEmpty() && !page.nextPageToken().isEmpty()) {
-            page = client.streams(beginning, page.nextPageToken(), 1);
-        }
-        return !page.streams().isEmpty();
     }
 
     private void print(Terminal terminal, List<StreamPage.Summary> streams) {

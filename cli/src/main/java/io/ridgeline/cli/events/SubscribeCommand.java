@@ -6,7 +6,6 @@ import io.ridgeline.cli.command.ClientCommand;
 import io.ridgeline.cli.command.Converters;
 import io.ridgeline.cli.command.Prefix;
 import io.ridgeline.cli.command.TimeOptions;
-import io.ridgeline.cli.output.Progress;
 import io.ridgeline.cli.output.Terminal;
 import io.ridgeline.client.EventHandler;
 import io.ridgeline.client.Position;
@@ -39,7 +38,7 @@ import picocli.CommandLine.Option;
             "Resumes by itself after a lost connection. Runs until it is stopped, unless "
                     + "--count or --until-live is given, or the --partition is split or merged.",
             "",
-            "At its end, it prints the position for --from, or with --ordered the checkpoint for --from-checkpoint, on standard error; with --json, only if it is stopped by a signal. Scripts should use --checkpoint-file."
+            "At its end, it prints the position for --from, or with --all the checkpoint for --from-checkpoint, on standard error; with --json, only if it is stopped by a signal. Scripts should use --checkpoint-file."
         })
 public final class SubscribeCommand extends ClientCommand {
     /// The time that a signal leaves for the last checkpoint.
@@ -67,9 +66,6 @@ public final class SubscribeCommand extends ClientCommand {
             description = "Only streams with this prefix; can be repeated for alternatives.")
     List<Prefix> prefixes = List.of();
 
-    @Option(names = "--literal", description = "A * at the end of --prefix is part of the names.")
-    boolean literal;
-
     @Option(
             names = "--checkpoint-file",
             paramLabel = "FILE",
@@ -94,7 +90,7 @@ public final class SubscribeCommand extends ClientCommand {
     @Override
     public Integer call() throws Exception {
         Source what = source.source();
-        boolean isOrdered = order.check(source, !from.equals("start"));
+        boolean isOrdered = order.check(source, !from.equals("start"), true);
         Position after = from.contains(":") ? Position.parse(from) : null;
         long first =
                 after != null || from.equals("start") || from.equals("end")
@@ -112,8 +108,8 @@ public final class SubscribeCommand extends ClientCommand {
                 order.time == null ? null : times.resolve("--from-time", order.time, terminal);
         try (RidgelineClient client = connect()) {
             SubscriptionBuilder builder = client.subscribe(what).name(name).limit(most);
-            if (isOrdered) {
-                builder.ordered();
+            if (!isOrdered) {
+                builder.unordered();
             }
             if (stored.isPresent()) {
                 stored.get().accept(builder);
@@ -132,12 +128,7 @@ public final class SubscribeCommand extends ClientCommand {
             } else {
                 builder.from(first);
             }
-            for (Prefix each : prefixes) {
-                builder.streamPrefix(
-                        literal
-                                ? each.text()
-                                : each.resolve(text -> exists(client, what, text), terminal));
-            }
+            prefixes.forEach(each -> builder.streamPrefix(each.shortest()));
             source.types.forEach(builder::type);
             source.tags.forEach(tag -> builder.tag(tag.key(), tag.value()));
             if (source.readsErasureNotices()) {
@@ -148,29 +139,6 @@ public final class SubscribeCommand extends ClientCommand {
             throw e.getCause() instanceof Exception cause ? cause : e;
         }
         return 0;
-    }
-
-    /// {@return whether an existing event has a stream that begins with a text}
-    private boolean exists(RidgelineClient client, Source what, String beginning) {
-        CompletableFuture<Boolean> found = new CompletableFuture<>();
-        EventHandler search =
-                new EventHandler() {
-                    @Override
-                    public void onEvent(RecordedEvent event) {
-                        found.complete(true);
-                    }
-
-                    @Override
-                    public void onCaughtUp(Position position) {
-                        found.complete(false);
-                    }
-                };
-        try (Progress _ = Progress.start(terminal(), !common.json, "streams found");
-                Subscription subscription =
-                        client.subscribe(what).streamPrefix(beginning).start(search)) {
-            CompletableFuture.anyOf(found, subscription.done()).join();
-            return found.getNow(false);
-        }
     }
 
     private static void follow(SubscriptionBuilder builder, Printing printing)
@@ -209,6 +177,9 @@ public final class SubscribeCommand extends ClientCommand {
         /// The place of an ordered subscription; empty for others.
         private volatile String checkpoint = "";
 
+        /// With `--all`, only the first trim is reported, since a replay can pass millions.
+        private boolean hasWarnedOfTrim;
+
         Printing(Terminal terminal, @Nullable CheckpointFile file) {
             this.terminal = terminal;
             this.printer = new EventPrinter(terminal, common.json);
@@ -229,6 +200,10 @@ public final class SubscribeCommand extends ClientCommand {
 
         @Override
         public void onTrimmed(String stream) {
+            if (source.all && hasWarnedOfTrim) {
+                return;
+            }
+            hasWarnedOfTrim = true;
             terminal.warn(
                     "TRIMMED",
                     "the next events of stream '%s' were trimmed; continuing after them"
@@ -286,7 +261,7 @@ public final class SubscribeCommand extends ClientCommand {
         /// Saves or prints the position of a subscription that has ended.
         void report(Subscription subscription, boolean isSignalled) {
             if (!checkpoint.isEmpty()) {
-                reportCheckpoint(isSignalled);
+                reportCheckpoint(subscription, isSignalled);
                 return;
             }
             Position position;
@@ -307,11 +282,15 @@ public final class SubscribeCommand extends ClientCommand {
             }
         }
 
-        private void reportCheckpoint(boolean isSignalled) {
+        private void reportCheckpoint(Subscription subscription, boolean isSignalled) {
             if (file != null) {
                 file.save(checkpoint);
             } else if (common.json && isSignalled) {
-                terminal.err().println(new JsonFields().put("checkpoint", checkpoint));
+                terminal.err()
+                        .println(
+                                new JsonFields()
+                                        .put("checkpoint", checkpoint)
+                                        .put("position", subscription.position()));
             } else {
                 terminal.note("continue with --from-checkpoint " + checkpoint);
             }

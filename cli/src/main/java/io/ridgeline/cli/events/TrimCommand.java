@@ -2,12 +2,15 @@ package io.ridgeline.cli.events;
 
 import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.cli.command.ClientCommand;
+import io.ridgeline.cli.command.Confirmation;
 import io.ridgeline.cli.output.UserError;
 import io.ridgeline.client.Expect;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.StreamRange;
+import io.ridgeline.client.Trim;
 import java.util.Map;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -16,7 +19,7 @@ import picocli.CommandLine.Parameters;
         description = "Delete the oldest events of a stream.",
         footer = {
             "",
-            "This cannot be undone. Subscribers that lag do not get the deleted events. The versions of the stream continue."
+            "This cannot be undone. Subscribers that lag do not get the deleted events, but consumer groups do. The versions of the stream continue."
         })
 public final class TrimCommand extends ClientCommand {
 
@@ -40,8 +43,13 @@ public final class TrimCommand extends ClientCommand {
             description = "Delete all events, and refuse appends to the stream for good.")
     boolean tombstone;
 
-    @Option(names = "--yes", description = "Do not ask.")
-    boolean yes;
+    @Option(
+            names = "--force",
+            description =
+                    "Free the space without waiting for consumer groups, also that of earlier trims. A group that loses events reports a gap.")
+    boolean force;
+
+    @Mixin Confirmation confirmation = new Confirmation();
 
     @Override
     public Integer call() {
@@ -66,44 +74,51 @@ public final class TrimCommand extends ClientCommand {
                             ? before.lastVersion() - keepLast
                             : Math.min(upTo, before.lastVersion());
             long deleted = Math.max(0, last + 1 - before.firstVersion());
-            if (deleted > 0) {
-                if (!yes) {
-                    requireConsent(
-                            "delete %,d of the %,d events of '%s' for good"
-                                    .formatted(deleted, before.count(), stream),
-                            "nothing was deleted");
-                }
-                client.trim(stream).partitionKey(partitionKey).upTo(last).send();
-            }
             long firstVersion = before.firstVersion() + deleted;
+            JsonFields result =
+                    new JsonFields().put("deleted", deleted).put("firstVersion", firstVersion);
+            if (deleted > 0 || (force && last >= 0) || confirmation.dryRun) {
+                if (!confirm(
+                        confirmation,
+                        "delete %,d of the %,d events of '%s' for good"
+                                .formatted(deleted, before.count(), stream),
+                        result)) {
+                    return 0;
+                }
+                trim(client).upTo(last).send();
+            }
             print(
                     "trimmed",
                     "%,d events; the stream begins at version %d".formatted(deleted, firstVersion),
-                    new JsonFields().put("deleted", deleted).put("firstVersion", firstVersion));
+                    result);
         }
         return 0;
     }
 
+    private Trim trim(RidgelineClient client) {
+        Trim trim = client.trim(stream).partitionKey(partitionKey);
+        return force ? trim.force() : trim;
+    }
+
     private int close(RidgelineClient client, StreamRange before) {
-        if (!client.isDeleted(stream, partitionKey)) {
-            if (!yes) {
-                requireConsent(
-                        "delete all %,d events of '%s', and close it for good"
-                                .formatted(before.count(), stream),
-                        "nothing was deleted");
+        JsonFields result =
+                new JsonFields()
+                        .put("deleted", before.count())
+                        .put("firstVersion", before.lastVersion() + 1);
+        if (force || confirmation.dryRun || !client.isDeleted(stream, partitionKey)) {
+            if (!confirm(
+                    confirmation,
+                    "delete all %,d events of '%s', and close it for good"
+                            .formatted(before.count(), stream),
+                    result)) {
+                return 0;
             }
-            client.trim(stream)
-                    .partitionKey(partitionKey)
-                    .tombstone()
-                    .expect(Expect.version(before.lastVersion()))
-                    .send();
+            trim(client).tombstone().expect(Expect.version(before.lastVersion())).send();
         }
         print(
                 "deleted",
                 "%,d events; the stream is closed for good".formatted(before.count()),
-                new JsonFields()
-                        .put("deleted", before.count())
-                        .put("firstVersion", before.lastVersion() + 1));
+                result);
         return 0;
     }
 }

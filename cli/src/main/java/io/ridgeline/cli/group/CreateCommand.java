@@ -64,9 +64,6 @@ final class CreateCommand extends GroupSubcommand {
             description = "Only streams with this prefix; can be repeated for alternatives.")
     List<Prefix> prefixes = List.of();
 
-    @Option(names = "--literal", description = "A * at the end of --prefix is part of the names.")
-    boolean literal;
-
     @Option(
             names = "--from",
             paramLabel = StartValue.LABEL,
@@ -189,9 +186,7 @@ final class CreateCommand extends GroupSubcommand {
             }
             settings.add(group -> group.source(what));
         }
-        // The filter is stored, so the meaning of a * must not depend on the streams that exist.
-        List<String> beginnings =
-                prefixes.stream().map(each -> literal ? each.text() : each.withoutStar()).toList();
+        List<String> beginnings = prefixes.stream().map(Prefix::shortest).toList();
         if (!beginnings.contains("")) {
             settings.add(group -> beginnings.forEach(group::streamPrefix));
         }

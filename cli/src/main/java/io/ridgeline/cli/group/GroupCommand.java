@@ -8,6 +8,7 @@ import io.ridgeline.cli.command.Confirmation;
 import io.ridgeline.client.RidgelineClient;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 @Command(
         name = "group",
@@ -23,6 +24,9 @@ import picocli.CommandLine.Mixin;
             ListCommand.class,
             ShowCommand.class,
             AwaitCommand.class,
+            AccessCommand.Claim.class,
+            AccessCommand.Grant.class,
+            AccessCommand.Revoke.class,
             GroupCommand.Pause.class,
             GroupCommand.Resume.class,
             ResetCommand.class,
@@ -45,11 +49,19 @@ public final class GroupCommand extends CommandGroup {
 
     @Command(name = "resume", description = "End the pause of a group.")
     static final class Resume extends GroupSubcommand {
+        @Option(
+                names = "--accept-gap",
+                description = "Also accept that a forced trim has taken events from the group.")
+        boolean acceptsGap;
+
         @Override
         public Integer call() {
             try (RidgelineClient client = connect()) {
+                OperationContext context = new OperationContext(client, false);
                 GroupPause result =
-                        GroupPause.run(new OperationContext(client, false), name, false);
+                        acceptsGap
+                                ? GroupPause.acceptGap(context, name)
+                                : GroupPause.run(context, name, false);
                 print(result.changes() ? "resumed" : "unchanged", result);
             }
             return 0;

@@ -37,6 +37,12 @@ final class ShowCommand extends GroupSubcommand {
                 "state",
                 GroupText.state(group)
                         + (group.pauseReason().isEmpty() ? "" : " (" + group.pauseReason() + ")"));
+        if (!group.owner().isEmpty()) {
+            fact("owner", AccessCommand.describe(group));
+        }
+        if (!group.gap().isEmpty()) {
+            fact("gap", group.gap());
+        }
         if (!group.problem().isEmpty()) {
             fact("problem", group.problem());
         }

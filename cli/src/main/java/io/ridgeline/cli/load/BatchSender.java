@@ -2,7 +2,6 @@ package io.ridgeline.cli.load;
 
 import io.ridgeline.admin.input.InputEvent;
 import io.ridgeline.api.forms.ErrorKinds;
-import io.ridgeline.cli.output.UserError;
 import io.ridgeline.client.Append;
 import io.ridgeline.client.AppendResult;
 import io.ridgeline.client.ErrorCode;
@@ -36,12 +35,11 @@ final class BatchSender {
             Set.of(ErrorCode.INVALID_REQUEST, ErrorCode.TOO_LARGE, ErrorCode.SCHEMA_MISMATCH);
     private static final CompletableFuture<Boolean> DONE = CompletableFuture.completedFuture(true);
 
-    /// The maximum size of a call. It does not depend on the node's limit for transactions.
-    private static final long RUN_BYTES_MAX = 1 << 20;
-
     private final RidgelineClient client;
     private final boolean mayBeResent;
     private final boolean expectsVersions;
+    private final boolean keepsOrder;
+    private final InputOrder order;
     private final @Nullable Refusals dryRun;
     private final SendWindow window;
     private final Map<String, CompletableFuture<Boolean>> lastOfKey = new ConcurrentHashMap<>();
@@ -49,9 +47,6 @@ final class BatchSender {
     private final AtomicLong stored = new AtomicLong();
     private final AtomicLong duplicates = new AtomicLong();
     private final AtomicReference<@Nullable Stopped> stopped = new AtomicReference<>();
-
-    /// The number of transactions for one call in order: twice as many as the node has taken.
-    private int runLength = 2;
 
     /// The failure that has ended an import.
     static final class Stopped extends RuntimeException {
@@ -70,7 +65,10 @@ final class BatchSender {
             RidgelineClient client,
             Importer.Settings settings,
             boolean mayBeResent,
+            InputOrder order,
             @Nullable Refusals dryRun) {
+        this.order = order;
+        this.keepsOrder = settings.order() != Importer.Order.PER_KEY;
         this.expectsVersions = settings.isExact();
         this.client = client;
         this.mayBeResent = mayBeResent;
@@ -95,12 +93,9 @@ final class BatchSender {
 
     /// Sends a transaction after the earlier ones of its key. Waits while too many are in flight.
     ///
+    /// @param isRepeat whether an earlier attempt may have taken effect
     /// @throws Stopped if an earlier one has failed
-    void send(Batch batch) throws InterruptedException {
-        send(batch, false);
-    }
-
-    private void send(Batch batch, boolean isRepeat) throws InterruptedException {
+    void send(Batch batch, boolean isRepeat) throws InterruptedException {
         requireRunning();
         window.enter(batch.bytes());
         long enteredNanos = System.nanoTime();
@@ -123,63 +118,21 @@ final class BatchSender {
                         });
     }
 
-    /// Stores transactions after all earlier ones and in their order, many with one disk sync.
+    /// Counts a transaction that the cluster has.
     ///
-    /// @throws Stopped if one has failed
-    void sendInOrder(List<Batch> batches) throws InterruptedException {
-        for (int next = 0; next < batches.size(); ) {
-            drain();
-            requireRunning();
-            List<Batch> run = nextRun(batches.subList(next, batches.size()));
-            int done = storeInOrder(run);
-            if (done == 0) {
-                // Alone, it is repeated, split or refused like any other.
-                send(run.getFirst(), true);
-                done = 1;
-            }
-            next += done;
-            runLength = done < run.size() ? 2 * done : Math.max(runLength, 2 * done);
+    /// @param isRepeat whether an earlier attempt may have taken effect
+    boolean onStored(Batch batch, AppendResult result, boolean isRepeat) {
+        // In a first import, the duplicate is its own earlier attempt.
+        boolean existed =
+                result.isDuplicate()
+                        && !(isRepeat && duplicates.get() == 0)
+                        && !order.isOwnAttempt(result.lastOrdinal());
+        if (keepsOrder && existed) {
+            order.onExisting(result.lastOrdinal());
+        } else if (keepsOrder) {
+            order.onAdded(batch.lines().getFirst().number(), result.lastOrdinal());
         }
-    }
-
-    private List<Batch> nextRun(List<Batch> waiting) {
-        int length = 1;
-        long bytes = waiting.getFirst().bytes();
-        while (length < Math.min(runLength, waiting.size())) {
-            bytes += waiting.get(length).bytes();
-            if (bytes > RUN_BYTES_MAX) {
-                break;
-            }
-            length++;
-        }
-        return waiting.subList(0, length);
-    }
-
-    /// {@return the number of transactions, from the first, that are known to be stored}
-    private int storeInOrder(List<Batch> run) {
-        List<AppendResult> results;
-        try {
-            results =
-                    client.appendInOrder(
-                            run.stream()
-                                    .map(each -> each.toAppend(client, expectsVersions))
-                                    .toList());
-        } catch (RidgelineException e) {
-            if (e.code() == ErrorCode.UNKNOWN_METHOD) {
-                throw new UserError(
-                        e.code().name(),
-                        "--pipelined needs nodes of release 0.4 or later; import without it",
-                        Map.of());
-            }
-            return 0;
-        }
-        for (int i = 0; i < results.size(); i++) {
-            // Earlier imports in order have stored the first events. A duplicate after a new event
-            // is an earlier attempt of this one.
-            boolean hasNewEvents = stored.get() > duplicates.get();
-            count(run.get(i).lines().size(), results.get(i).isDuplicate() && !hasNewEvents);
-        }
-        return results.size();
+        return count(batch.lines().size(), existed);
     }
 
     /// Waits for all answers.
@@ -206,11 +159,7 @@ final class BatchSender {
             append.expect(IMPOSSIBLE);
         }
         return append.sendAsync()
-                // In a first import, the duplicate is its own earlier attempt.
-                .thenApply(result ->
-                        count(
-                                batch.lines().size(),
-                                result.isDuplicate() && !(isRepeat && duplicates.get() == 0)))
+                .thenApply(result -> onStored(batch, result, isRepeat))
                 .exceptionallyCompose(
                         failed -> recover(batch, storedBefore, isRepeat, unwrap(failed)));
     }
@@ -278,6 +227,12 @@ final class BatchSender {
             Batch batch, List<DuplicateCheck> found, RidgelineException conflict) {
         List<InputEvent> missing = new ArrayList<>();
         for (DuplicateCheck each : found) {
+            if (keepsOrder && each.state() != DuplicateCheck.State.MISSING) {
+                order.onExisting(each.ordinal());
+                if (!missing.isEmpty()) {
+                    order.onLate(missing.getFirst().number());
+                }
+            }
             switch (each.state()) {
                 case MISSING -> missing.add(each.line());
                 case OTHER -> refuse(each.line(), conflict);

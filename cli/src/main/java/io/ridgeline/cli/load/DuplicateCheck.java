@@ -10,7 +10,8 @@ import java.util.Optional;
 ///
 /// @param line the input event
 /// @param state whether its id is missing, or belongs to the same or another event
-record DuplicateCheck(InputEvent line, State state) {
+/// @param ordinal that of the stored event; 0 if it is missing
+record DuplicateCheck(InputEvent line, State state, long ordinal) {
     enum State {
         MISSING,
         SAME,
@@ -22,22 +23,22 @@ record DuplicateCheck(InputEvent line, State state) {
     /// @param mayBeResent whether a copy may have other metadata
     static DuplicateCheck of(InputEvent line, Optional<RecordedEvent> found, boolean mayBeResent) {
         if (found.isEmpty()) {
-            return new DuplicateCheck(line, State.MISSING);
+            return new DuplicateCheck(line, State.MISSING, 0);
         }
         RecordedEvent stored = found.get();
         if (PlaceholderKeeper.isStandIn(line) && stored.stream().equals(line.stream())) {
             // An earlier import has copied the event before it was hidden.
-            return new DuplicateCheck(line, State.SAME);
+            return new DuplicateCheck(line, State.SAME, stored.ordinal());
         }
         // The content of a skipped event is hidden.
         if (stored.isSkipped() ? !stored.stream().equals(line.stream()) : !isSame(line, stored)) {
-            return new DuplicateCheck(line, State.OTHER);
+            return new DuplicateCheck(line, State.OTHER, stored.ordinal());
         }
         if (stored.isSkipped()
                 || stored.metadata().equals(ByteBuffer.wrap(line.event().metadata()))) {
-            return new DuplicateCheck(line, State.SAME);
+            return new DuplicateCheck(line, State.SAME, stored.ordinal());
         }
-        return new DuplicateCheck(line, mayBeResent ? State.RESENT : State.OTHER);
+        return new DuplicateCheck(line, mayBeResent ? State.RESENT : State.OTHER, stored.ordinal());
     }
 
     /// {@return whether the events are equal, apart from their metadata and times}

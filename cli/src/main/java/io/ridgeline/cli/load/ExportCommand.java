@@ -32,6 +32,7 @@ public final class ExportCommand extends ClientCommand {
 
     @Override
     public Integer call() {
+        terminal().keepOutputPrivate();
         JsonLines lines = new JsonLines(terminal().out());
         try (RidgelineClient client = connect();
                 Progress progress = Progress.start(terminal(), !common.json, "events exported")) {

@@ -38,9 +38,6 @@ public final class ImportCheck {
 
     private record KeyedId(String partitionKey, UUID id) {}
 
-    /// The stored copy of an event.
-    private record Copy(boolean isEqual, long ordinal) {}
-
     private final RidgelineClient client;
     private final EventHasher hasher = new EventHasher();
     private final MessageDigest totalDigest = EventHasher.sha256();
@@ -48,9 +45,6 @@ public final class ImportCheck {
             CompletableFuture.completedFuture(Optional.empty());
     private boolean hasScanFailed;
     private long events;
-    private long lastOrdinal;
-    private long inversions;
-    private long firstInversion;
 
     /// @param client the one that has appended the events, so that it sees them
     public ImportCheck(RidgelineClient client) {
@@ -83,44 +77,24 @@ public final class ImportCheck {
     }
 
     private Optional<InputEvent> firstMismatch(List<InputEvent> imported, Set<InputEvent> resent) {
-        IdentityHashMap<InputEvent, Copy> copies = new IdentityHashMap<>();
+        IdentityHashMap<InputEvent, Boolean> copies = new IdentityHashMap<>();
         if (!hasScanFailed && imported.size() >= SCANNED_EVENTS_MIN) {
             scan(imported, copies);
         }
         lookUp(imported.stream().filter(each -> !copies.containsKey(each)).toList(), copies);
         for (InputEvent source : imported) {
-            Copy copy = copies.get(source);
-            if (copy == null || !(copy.isEqual || resent.contains(source))) {
+            Boolean isEqual = copies.get(source);
+            if (isEqual == null || !(isEqual || resent.contains(source))) {
                 return Optional.of(source);
             }
             totalDigest.update(checksum(source.stream(), source.event()));
             events++;
-            checkOrder(source, copy.ordinal);
         }
         return Optional.empty();
     }
 
-    /// {@return a warning if the cluster order of the events is not that of the source}
-    Optional<String> describeDisorder(String unit) {
-        return inversions == 0
-                ? Optional.empty()
-                : Optional.of(
-                        "the cluster order differs from that of the source in %,d places, first at %s %d; each stream has its order. This happens if a coordinator changes during a pipelined import, or if earlier imports had other options. To get the exact order, import into an empty cluster"
-                                .formatted(inversions, unit, firstInversion));
-    }
-
-    private void checkOrder(InputEvent source, long ordinal) {
-        if (ordinal == 0) {
-            return;
-        }
-        if (ordinal < lastOrdinal && inversions++ == 0) {
-            firstInversion = source.number();
-        }
-        lastOrdinal = ordinal;
-    }
-
     /// Finds the events that closely follow the first one in the cluster order.
-    private void scan(List<InputEvent> imported, IdentityHashMap<InputEvent, Copy> copies) {
+    private void scan(List<InputEvent> imported, IdentityHashMap<InputEvent, Boolean> copies) {
         InputEvent first = imported.getFirst();
         long start =
                 client.get(first.event().id(), first.partitionKey())
@@ -141,7 +115,7 @@ public final class ImportCheck {
                 RecordedEvent event = stored.next();
                 InputEvent source = wanted.remove(new KeyedId(event.partitionKey(), event.id()));
                 if (source != null) {
-                    copies.put(source, copyOf(source, event));
+                    copies.put(source, isEqual(source, event));
                 }
             }
         } catch (RidgelineException _) {
@@ -150,7 +124,7 @@ public final class ImportCheck {
         }
     }
 
-    private void lookUp(List<InputEvent> wanted, IdentityHashMap<InputEvent, Copy> copies) {
+    private void lookUp(List<InputEvent> wanted, IdentityHashMap<InputEvent, Boolean> copies) {
         Deque<CompletableFuture<Optional<RecordedEvent>>> lookups = new ArrayDeque<>();
         Iterator<InputEvent> ahead = wanted.iterator();
         for (InputEvent source : wanted) {
@@ -158,16 +132,15 @@ public final class ImportCheck {
                 InputEvent later = ahead.next();
                 lookups.add(client.getAsync(later.event().id(), later.partitionKey()));
             }
-            await(lookups.remove()).ifPresent(stored -> copies.put(source, copyOf(source, stored)));
+            await(lookups.remove())
+                    .ifPresent(stored -> copies.put(source, isEqual(source, stored)));
         }
     }
 
-    private static Copy copyOf(InputEvent source, RecordedEvent stored) {
-        boolean isEqual =
-                DuplicateCheck.isSame(source, stored)
-                        && stored.metadata().equals(ByteBuffer.wrap(source.event().metadata()))
-                        && source.event().created().map(stored.created()::equals).orElse(true);
-        return new Copy(isEqual, timedOrdinal(stored));
+    private static boolean isEqual(InputEvent source, RecordedEvent stored) {
+        return DuplicateCheck.isSame(source, stored)
+                && stored.metadata().equals(ByteBuffer.wrap(source.event().metadata()))
+                && source.event().created().map(stored.created()::equals).orElse(true);
     }
 
     /// {@return the ordinal; 0 for an event without a commit time}

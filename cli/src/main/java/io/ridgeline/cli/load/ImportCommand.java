@@ -3,6 +3,7 @@ package io.ridgeline.cli.load;
 import io.ridgeline.admin.input.CloudEventsSource;
 import io.ridgeline.admin.input.EventParser;
 import io.ridgeline.admin.input.EventSource;
+import io.ridgeline.admin.input.InputEvent;
 import io.ridgeline.admin.input.Timestamps;
 import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.cli.command.ClientCommand;
@@ -15,6 +16,7 @@ import io.ridgeline.cli.output.Style;
 import io.ridgeline.cli.output.Terminal;
 import io.ridgeline.cli.output.TerminalText;
 import io.ridgeline.cli.output.UserError;
+import io.ridgeline.client.AccessDeniedException;
 import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
@@ -22,6 +24,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
@@ -40,10 +43,8 @@ import picocli.CommandLine.Parameters;
             "An event is an object with stream, type and data, and optionally id, "
                     + "metadata, tags, timestamp, contentType, schemaId and partitionKey. Write one "
                     + "per line, or an array.",
-            "An event without an id gets one from its content and the number of equal "
-                    + "events before it. So importing the same input again adds only new events, "
-                    + "even if it has grown.",
-            "The events of a stream keep their order. A stream that was trimmed before its export keeps its versions, which needs the right to trim.",
+            "Importing the same file again adds only new events, even if it has grown. An event without an id is recognized by its content and time; without a time, also by its file.",
+            "The events keep their order. A stream that was trimmed in its source keeps its versions, which needs the right to trim.",
             "The timers of an export are paused until 'ridgeline timer resume'.",
             "In an export of release 0.1, null means empty data or metadata. Import it with --from export-0.1.",
             "With --from, all events are read back and compared with the source. The password of a database can be in PGPASSWORD."
@@ -95,14 +96,13 @@ public final class ImportCommand extends ClientCommand {
 
     @Option(
             names = "--renumber",
-            description =
-                    "Let trimmed streams of an export begin at version 0, which needs no right to trim.")
+            description = "Let trimmed streams begin at version 0, which needs no right to trim.")
     boolean renumbers;
 
     @Option(
             names = "--exact",
             description =
-                    "For an export: keep all versions, the placeholders of erased and skipped events, and the order between keys, or fail. It is much slower.")
+                    "For an export: keep all versions and the placeholders of erased and skipped events, or fail.")
     boolean isExact;
 
     @Option(
@@ -114,21 +114,27 @@ public final class ImportCommand extends ClientCommand {
 
     @Option(
             names = "--unordered",
-            description =
-                    "For kurrentdb: keep only the order within each stream, not that of $$all, which is much faster.")
+            description = "Keep only the order within each partition key, which is faster.")
     boolean isUnordered;
 
     @Option(
-            names = "--pipelined",
+            names = "--sequential",
             description =
-                    "For kurrentdb: keep the order of $$all without waiting for the disk at each change of stream. If a coordinator changes meanwhile, events of different streams can change places, which the import reports.")
-    boolean isPipelined;
+                    "Wait for the disk whenever the partition key changes, so that even the crash of a coordinator cannot change the order. It is much slower.")
+    boolean isSequential;
 
     @Option(
-            names = "--complete",
+            names = "--new-input",
+            paramLabel = "NAME",
             description =
-                    "For kurrentdb: also bring metadata and tombstones, and keep the revisions of truncated and deleted streams, which needs the right to trim.")
-    boolean isComplete;
+                    "Store events without an id or time even if other inputs had equal ones. Repeat the import only with the same name.")
+    @Nullable String newInput;
+
+    @Option(
+            names = "--same-input",
+            description =
+                    "Take the input for an earlier one that was renamed or changed, and leave out the events that they share.")
+    boolean isSameInput;
 
     @Option(
             names = "--dry-run",
@@ -145,14 +151,12 @@ public final class ImportCommand extends ClientCommand {
         Timestamps timestamps = times.ofFiles();
         if (!streamName.equals(CloudEventsSource.SUBJECT) && !"cloudevents".equals(from)) {
             throw usage("--stream-name needs --from cloudevents");
-        } else if (isComplete && (renumbers || !"kurrentdb".equals(from))) {
-            throw usage("--complete needs --from kurrentdb, and excludes --renumber");
         }
-        if (isUnordered && !"kurrentdb".equals(from)) {
-            throw usage("--unordered needs --from kurrentdb");
+        if (isUnordered && (isSequential || isExact)) {
+            throw usage("--unordered excludes --sequential and --exact");
         }
-        if (isPipelined && (isUnordered || !"kurrentdb".equals(from))) {
-            throw usage("--pipelined needs --from kurrentdb, and excludes --unordered");
+        if (newInput != null && (isSameInput || newInput.isBlank())) {
+            throw usage("--new-input needs a name, and excludes --same-input");
         }
         if (from != null && (isExact || idSecretFile != null)) {
             throw usage("--exact and --id-secret-file cannot be combined with --from");
@@ -186,7 +190,7 @@ public final class ImportCommand extends ClientCommand {
                                     times.ofFiles()),
                             table,
                             -1);
-            case "kurrentdb" -> run(new KurrentDbSource(file, isComplete), "KurrentDB", -1);
+            case "kurrentdb" -> run(new KurrentDbSource(file, !renumbers), "KurrentDB", -1);
             default ->
                     throw usage(
                             "--from must be axon-jdbc, kurrentdb, cloudevents or export-0.1: '"
@@ -227,16 +231,8 @@ public final class ImportCommand extends ClientCommand {
             throws IOException, InterruptedException {
         Terminal terminal = terminal();
         long started = System.nanoTime();
-        // Without --complete, streams of KurrentDB begin at version 0.
         Importer.Settings settings =
-                new Importer.Settings(
-                        batch,
-                        server.timeout,
-                        dryRun,
-                        isComplete || (!renumbers && !(source instanceof KurrentDbSource)),
-                        (isExact || (source instanceof KurrentDbSource && !isUnordered)) && !dryRun,
-                        isPipelined,
-                        isExact);
+                new Importer.Settings(batch, server.timeout, dryRun, !renumbers, order(), isExact);
         Importer.Result result;
         ImportCheck check;
         KurrentDbSubscribers subscribers = null;
@@ -248,7 +244,9 @@ public final class ImportCommand extends ClientCommand {
                     events ->
                             progress.set(
                                     size <= 0 ? -1 : (double) source.takenBytes() / size, events);
-            result = new Importer(client, name, settings, source, check, show).run();
+            EventSource marked =
+                    new MarkedSource(source, (head, isWhole) -> mark(client, name, head, isWhole));
+            result = new Importer(client, name, settings, marked, check, show).run();
             if (source instanceof KurrentDbSource kurrent && !dryRun) {
                 subscribers = kurrent.subscribers(lastOrdinal(client));
             }
@@ -261,6 +259,32 @@ public final class ImportCommand extends ClientCommand {
             throw tally.toError(
                     ConsentOption.INCOMPLETE,
                     name + ": " + tally.summary() + "; correct or remove the others",
+                    Map.of("file", name));
+        }
+    }
+
+    private Importer.Order order() {
+        if (isUnordered || dryRun) {
+            return Importer.Order.PER_KEY;
+        }
+        return isSequential ? Importer.Order.SEQUENTIAL : Importer.Order.PIPELINED;
+    }
+
+    private InputMark mark(
+            RidgelineClient client, String name, List<InputEvent> head, boolean isWholeInput) {
+        if (newInput != null) {
+            return InputMark.ofName(newInput);
+        }
+        InputMark own =
+                InputMark.ofFile(
+                        String.valueOf(Path.of(file).getFileName()), head.getFirst().event().id());
+        try {
+            return new EarlierInputs(client, head, isWholeInput, own).choose(isSameInput, name);
+        } catch (AccessDeniedException e) {
+            throw UserError.of(
+                    e,
+                    "%s: events without an id or time must be compared with the stored ones, but %s; add --new-input NAME if they are all new"
+                            .formatted(name, e.getMessage()),
                     Map.of("file", name));
         }
     }

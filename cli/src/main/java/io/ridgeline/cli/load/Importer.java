@@ -14,20 +14,20 @@ import io.ridgeline.client.RidgelineException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.UUID;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// Imports events. Those with the same partition key keep their order and share transactions. The
-/// grouping depends only on the input.
-///
-/// To keep the order between partition keys, too, each transaction waits for the one before, whose
-/// ordinal the client then passes as its cause. A pipelined import leaves that to the node instead.
+/// Imports events in the order of their input. Consecutive ones with the same partition key share a
+/// transaction; without an order between keys, all events of a key do. The grouping depends only on
+/// the input.
 ///
 /// Skips events that already exist with the same id and content, even if an earlier import grouped
 /// them differently.
@@ -39,17 +39,18 @@ public final class Importer {
     private static final long OPEN_BYTES_MAX = 16L * 1024 * 1024;
     private static final int EVENTS_PER_LOOK = 256;
 
-    /// The number of transactions in order that one lookup can show to be imported already.
-    private static final int IN_ORDER_TRANSACTIONS_MAX = 1_024;
+    /// The number of transactions that are read while those before them are stored.
+    private static final int IN_ORDER_TRANSACTIONS_MAX = 4_096;
 
-    private final RidgelineClient client;
     private final String name;
     private final Settings settings;
     private final EventSource source;
     private final @Nullable ImportCheck check;
     private final LongConsumer look;
     private final Refusals refusals = new Refusals();
+    private final InputOrder order = new InputOrder();
     private final BatchSender sender;
+    private final OrderedSender ordered;
     private final VersionKeeper versions;
     private final PlaceholderKeeper placeholders;
     private final TimerSender timers;
@@ -64,8 +65,10 @@ public final class Importer {
 
     private final SequencedMap<String, Batch> open = new LinkedHashMap<>();
 
-    /// The transactions that are complete and must be sent in this order, before the open one.
+    /// The transactions that must be sent in this order, and the ids of their events.
     private final List<Batch> inOrder = new ArrayList<>();
+
+    private final Set<UUID> idsInOrder = new HashSet<>();
 
     private long uncheckedBytes;
     private long events;
@@ -75,14 +78,23 @@ public final class Importer {
     private int openEvents;
     private long openBytes;
 
+    /// The order that an import keeps.
+    public enum Order {
+        /// Only that of each partition key.
+        PER_KEY,
+        /// That of the input, unless a coordinator fails meanwhile, which the import reports.
+        PIPELINED,
+        /// That of the input, whatever fails. Each transaction waits for the one before it.
+        SEQUENTIAL
+    }
+
     /// How to import.
     ///
     /// @param batchEvents the maximum number of events per transaction
     /// @param timeout that of the client
     /// @param dryRun whether to write nothing, and to go on after a refusal
     /// @param keepsVersions whether a stream whose first events are missing keeps its versions
-    /// @param keepsOrder whether the cluster order of the events is that of the input
-    /// @param isPipelined whether to keep it without waiting for each transaction
+    /// @param order the order to keep
     /// @param isExact whether to keep placeholders, and to refuse an event that would get another
     ///   version
     public record Settings(
@@ -90,8 +102,7 @@ public final class Importer {
             Duration timeout,
             boolean dryRun,
             boolean keepsVersions,
-            boolean keepsOrder,
-            boolean isPipelined,
+            Order order,
             boolean isExact) {}
 
     /// The result of an import.
@@ -123,7 +134,7 @@ public final class Importer {
             EventSource source,
             @Nullable ImportCheck check,
             LongConsumer look) {
-        this.client = client;
+
         this.name = name;
         this.settings = settings;
         this.source = source;
@@ -134,7 +145,9 @@ public final class Importer {
                         client,
                         settings,
                         source.hasResentEvents(),
+                        order,
                         settings.dryRun() ? refusals : null);
+        this.ordered = new OrderedSender(client, settings, sender, order);
         this.versions = new VersionKeeper(client, settings, this::refuse);
         this.placeholders = new PlaceholderKeeper(client, settings.dryRun());
         this.timers =
@@ -176,6 +189,7 @@ public final class Importer {
         } catch (RidgelineException e) {
             throw failure(e, null);
         }
+        requireOrder();
         return new Result(
                 CommandTally.of("events can be imported", events, refusals.toList(source.unit())),
                 transactions,
@@ -186,12 +200,25 @@ public final class Importer {
                 warnings());
     }
 
+    private void requireOrder() {
+        order.swapped()
+                .ifPresent(number -> {
+                    throw new UserError(
+                            "IMPORT_REORDERED",
+                            "%s, %s %d: a coordinator failed during the import, and this event has overtaken an earlier one of another partition key. All %,d events are stored, and each key has its order. If programs need the order between keys, import into a new cluster, with --sequential if it may fail again"
+                                    .formatted(name, source.unit(), number, events),
+                            Map.of("file", name, source.unit(), number));
+                });
+    }
+
     private List<String> warnings() {
         List<String> warnings = new ArrayList<>(source.warnings());
         warnings.addAll(versions.warnings());
-        if (settings.keepsOrder() && check != null) {
-            check.describeDisorder(source.unit()).ifPresent(warnings::add);
-        }
+        order.late()
+                .ifPresent(number ->
+                        warnings.add(
+                                "new events such as that of %s %d are stored after events that follow them in the input, since an earlier import has stored those"
+                                        .formatted(source.unit(), number)));
         return warnings;
     }
 
@@ -272,6 +299,7 @@ public final class Importer {
     }
 
     private CommandTally tally(String reason) throws InterruptedException {
+        ordered.drain();
         sender.drain();
         return CommandTally.of(
                 "events that were read are known to be stored",
@@ -297,6 +325,7 @@ public final class Importer {
     /// Waits until the events so far are stored. Their check runs while the next part is stored.
     private void storePart() throws InterruptedException {
         sendAll();
+        ordered.drain();
         sender.drain();
         sender.requireRunning();
         placeholders.hide();
@@ -330,27 +359,41 @@ public final class Importer {
             unchecked.add(line);
             uncheckedBytes += Batch.size(line);
         }
-        Batch batch = open.get(line.partitionKey());
-        boolean isFull =
-                batch != null
-                        && (batch.isFull(settings.batchEvents(), line)
-                                || batch.has(line.event().id()));
-        if (batch == null || isFull) {
-            if (settings.keepsOrder()) {
-                closeInOrder();
-            } else if (batch != null) {
-                open.remove(line.partitionKey());
-                send(batch);
-            }
-            batch = new Batch(line.partitionKey());
-            open.put(line.partitionKey(), batch);
+        if (settings.order() == Order.PER_KEY) {
+            addToItsKey(line);
+        } else {
+            addInOrder(line);
         }
-        batch.add(line);
         openEvents++;
         openBytes += Batch.size(line);
-        if (openEvents >= OPEN_EVENTS_MAX || openBytes >= OPEN_BYTES_MAX) {
+        if (openEvents >= OPEN_EVENTS_MAX
+                || openBytes >= OPEN_BYTES_MAX
+                || inOrder.size() >= IN_ORDER_TRANSACTIONS_MAX) {
             sendAll();
         }
+    }
+
+    private void addToItsKey(InputEvent line) throws InterruptedException {
+        Batch batch = open.get(line.partitionKey());
+        if (batch != null
+                && (batch.isFull(settings.batchEvents(), line) || batch.has(line.event().id()))) {
+            open.remove(line.partitionKey());
+            send(batch);
+        }
+        open.computeIfAbsent(line.partitionKey(), Batch::new).add(line);
+    }
+
+    private void addInOrder(InputEvent line) throws InterruptedException {
+        if (!idsInOrder.add(line.event().id())) {
+            sendAll();
+            idsInOrder.add(line.event().id());
+        }
+        if (inOrder.isEmpty()
+                || !inOrder.getLast().partitionKey().equals(line.partitionKey())
+                || inOrder.getLast().isFull(settings.batchEvents(), line)) {
+            inOrder.add(new Batch(line.partitionKey()));
+        }
+        inOrder.getLast().add(line);
     }
 
     /// {@return whether an earlier event of a dry run has the same id} Notes it as a duplicate, or
@@ -382,41 +425,13 @@ public final class Importer {
         return true;
     }
 
-    private void closeInOrder() throws InterruptedException {
-        inOrder.addAll(open.sequencedValues());
-        open.clear();
-        if (inOrder.size() >= IN_ORDER_TRANSACTIONS_MAX) {
-            sendInOrder();
-        }
-    }
-
-    /// If an earlier import has stored the last event, it has stored the others before it. Their
-    /// repeats need not wait for each other.
-    private void sendInOrder() throws InterruptedException {
-        if (inOrder.isEmpty()) {
-            return;
-        }
-        InputEvent last = inOrder.getLast().lines().getLast();
-        boolean isImported = client.get(last.event().id(), last.partitionKey()).isPresent();
-        if (settings.isPipelined() && !isImported) {
+    private void sendAll() throws InterruptedException {
+        if (!inOrder.isEmpty()) {
             versions.await();
             inOrder.forEach(this::countSent);
-            sender.sendInOrder(inOrder);
-        } else {
-            for (Batch batch : inOrder) {
-                if (!isImported) {
-                    sender.drain();
-                }
-                send(batch);
-            }
-        }
-        inOrder.clear();
-    }
-
-    private void sendAll() throws InterruptedException {
-        if (settings.keepsOrder()) {
-            closeInOrder();
-            sendInOrder();
+            ordered.send(List.copyOf(inOrder));
+            inOrder.clear();
+            idsInOrder.clear();
         }
         for (Batch batch : open.sequencedValues()) {
             send(batch);
@@ -427,7 +442,7 @@ public final class Importer {
     private void send(Batch batch) throws InterruptedException {
         versions.await();
         countSent(batch);
-        sender.send(batch);
+        sender.send(batch, false);
     }
 
     private void countSent(Batch batch) {

@@ -25,15 +25,15 @@ import org.jspecify.annotations.Nullable;
 /// Reads the events that a KurrentDB server has at the start, without system events and links.
 ///
 /// The stream `$all` still contains deleted and expired events until they are scavenged. They are
-/// left out, by asking where each stream begins. A complete import also gets the metadata of
-/// streams, and at last a line for each stream that has no events left.
+/// left out, by asking where each stream begins. It also reads the metadata of streams, and gives
+/// at last a line for each stream that has no events left.
 public final class KurrentDbSource implements EventSource {
     private static final int CATEGORIES_MAX = 10_000;
     private static final String TOMBSTONE_TYPE = "$streamDeleted";
 
     private final KurrentDBClient client;
     private final KurrentDbReader reader;
-    private final boolean isComplete;
+    private final boolean keepsRevisions;
 
     /// The last revisions of the streams that have no events left; -1 if only a tombstone is known.
     private final SequencedMap<String, Long> emptyStreams = new LinkedHashMap<>();
@@ -51,9 +51,9 @@ public final class KurrentDbSource implements EventSource {
     private boolean hasFurtherCategories;
 
     /// @param url a connection string of KurrentDB
-    /// @param isComplete whether to bring metadata, tombstones and the revisions of deleted events
-    public KurrentDbSource(String url, boolean isComplete) throws IOException {
-        this.isComplete = isComplete;
+    /// @param keepsRevisions whether the import keeps the revisions of deleted events
+    public KurrentDbSource(String url, boolean keepsRevisions) throws IOException {
+        this.keepsRevisions = keepsRevisions;
         try {
             client = KurrentDBClient.create(KurrentDBConnectionString.parseOrThrow(url));
         } catch (RuntimeException _) {
@@ -61,7 +61,7 @@ public final class KurrentDbSource implements EventSource {
             throw new IOException(
                     "the source is not a URL like kurrentdb://USER:PASSWORD@HOST:2113");
         }
-        reader = KurrentDbReader.start(client, event -> isWanted(event, isComplete));
+        reader = KurrentDbReader.start(client, event -> isWanted(event, keepsRevisions));
     }
 
     @Override
@@ -74,13 +74,10 @@ public final class KurrentDbSource implements EventSource {
                 tombstones.add(stream);
                 emptyStreams.putIfAbsent(stream, -1L);
             } else if (event.getRevision() >= first) {
-                if (isComplete) {
-                    countLinks(
-                            stream,
-                            ids.countAndAdd(stream, "any id") == 0 ? event.getRevision() + 1 : 1);
-                }
+                boolean isFirst = ids.countAndAdd(stream, "any id") == 0;
+                countLinks(stream, keepsRevisions && isFirst ? event.getRevision() + 1 : 1);
                 return toInput(event);
-            } else if (isComplete && first == Long.MAX_VALUE && !isMetadata(stream)) {
+            } else if (keepsRevisions && first == Long.MAX_VALUE && !isMetadata(stream)) {
                 emptyStreams.put(stream, event.getRevision());
             }
         }
@@ -193,16 +190,16 @@ public final class KurrentDbSource implements EventSource {
         return warnings;
     }
 
-    private static boolean isWanted(RecordedEvent event, boolean isComplete) {
+    private static boolean isWanted(RecordedEvent event, boolean keepsRevisions) {
         String stream = event.getStreamId();
         String type = event.getEventType();
         if (subjectOf(stream).startsWith(ReservedNames.PREFIX)) {
             return false;
         } else if (isMetadata(stream)) {
-            return isComplete && type.equals(ReservedNames.METADATA_TYPE);
+            // Its $tb would name other events after a renumbering.
+            return keepsRevisions && type.equals(ReservedNames.METADATA_TYPE);
         }
-        return !type.startsWith(ReservedNames.PREFIX)
-                || (isComplete && type.equals(TOMBSTONE_TYPE));
+        return !type.startsWith(ReservedNames.PREFIX) || type.equals(TOMBSTONE_TYPE);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.ridgeline.cli.output;
 
 import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.admin.json.JsonLines;
+import io.ridgeline.spi.config.PrivateFiles;
 import java.io.BufferedOutputStream;
 import java.io.BufferedReader;
 import java.io.FileDescriptor;
@@ -30,6 +31,7 @@ public final class Terminal {
     private final PrintStream rawErr;
     private final PrintStream err;
     private final Map<String, String> environment;
+    private final boolean isOfProcess;
     private final boolean inIsTerminal;
     private final boolean outIsTerminal;
     private final boolean errIsTerminal;
@@ -45,6 +47,7 @@ public final class Terminal {
             Map<String, String> environment,
             Set<String> terminals) {
         this.in = in;
+        this.isOfProcess = out instanceof StandardOutput;
         this.out = new BufferedOutputStream(out, BUFFER_BYTES);
         this.dataOut =
                 terminals.contains("out") ? new TerminalText.EscapingStream(this.out) : this.out;
@@ -81,6 +84,14 @@ public final class Terminal {
     /// bytes; a terminal gets control characters escaped.
     public OutputStream out() {
         return dataOut;
+    }
+
+    /// Keeps other users out of a new file to which standard output is redirected. Call it before
+    /// printing events or secrets.
+    public void keepOutputPrivate() {
+        if (isOfProcess) {
+            PrivateFiles.restrictStandardOutput();
+        }
     }
 
     /// Standard output for the program's own text with control sequences.

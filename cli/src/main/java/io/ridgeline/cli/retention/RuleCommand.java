@@ -33,7 +33,7 @@ abstract class RuleCommand extends ClientCommand {
         }
         return isWholeName
                 ? RetentionRule.ofStream(prefix.text())
-                : RetentionRule.ofPrefix(prefix.withoutStar());
+                : RetentionRule.ofPrefix(prefix.shortest());
     }
 
     /// Makes a change, unless this is a dry run.

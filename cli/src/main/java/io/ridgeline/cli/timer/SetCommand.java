@@ -74,7 +74,11 @@ final class SetCommand extends TimerSubcommand {
         try (RidgelineClient client = connectForTimer()) {
             String key = partitionKey.isEmpty() ? stream : partitionKey;
             boolean isRepeat =
-                    client.append(stream).partitionKey(key).timer(timer).send().isDuplicate();
+                    client.append(stream)
+                            .partitionKey(partitionKey)
+                            .timer(timer)
+                            .send()
+                            .isDuplicate();
             String text =
                     "timer %s of %s, with the id %s"
                             .formatted(name, GroupText.withKey(stream, key), timerId);

@@ -1,5 +1,6 @@
 package io.ridgeline.client.internal;
 
+import io.ridgeline.api.v1.Consistency;
 import io.ridgeline.api.v1.ReadAllRequest;
 import io.ridgeline.client.Position;
 import io.ridgeline.client.Source;
@@ -51,6 +52,7 @@ public record FeedFactory(
         ReadAllRequest request =
                 ReadAllRequest.newBuilder()
                         .setAfter(PositionCodec.encode(position))
+                        .setConsistency(Consistency.LOCAL)
                         .setLimit(0)
                         .build();
         return openSource(

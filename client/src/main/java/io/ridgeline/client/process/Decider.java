@@ -47,6 +47,7 @@ final class Decider<S extends ProcessState<S, E>, E> {
                 client.aggregates(
                                 Instance.<S, E>before(process.initial()),
                                 (instance, event) -> instance.after(events, event))
+                        .partitionKey(stream -> stream)
                         .build();
     }
 
@@ -63,7 +64,7 @@ final class Decider<S extends ProcessState<S, E>, E> {
             decide(stream, routed);
         } catch (MissingEventsException | RidgelineException e) {
             // A tombstone ends an instance.
-            if (!client.isDeleted(stream, "")) {
+            if (!client.isDeleted(stream, stream)) {
                 throw e;
             }
         } catch (DecisionException e) {

@@ -47,8 +47,7 @@ record InputReference(String stream, String partitionKey, long version, UUID id)
     /// linearizable, since another client may have routed the input.
     Optional<RecordedEvent> read(RidgelineClient client) {
         Source source = Source.stream(stream, partitionKey);
-        try (EventIterator found =
-                client.read(source).from(version).limit(1).linearizable().iterator()) {
+        try (EventIterator found = client.read(source).from(version).limit(1).iterator()) {
             return found.hasNext()
                     ? Optional.of(found.next()).filter(event -> event.id().equals(id))
                     : Optional.empty();

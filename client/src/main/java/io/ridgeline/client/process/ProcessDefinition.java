@@ -1,5 +1,6 @@
 package io.ridgeline.client.process;
 
+import io.ridgeline.api.forms.Prefixes;
 import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.typed.Changes;
 import io.ridgeline.client.typed.EventTypes;
@@ -201,18 +202,19 @@ public final class ProcessDefinition<S extends ProcessState<S, E>, E> {
         /// own instance.
         ///
         /// @param <I> a record of a sealed interface, or a sealed interface for all of its records
-        /// @param keyAfter the prefix that precedes the key. With `order-`, the stream `order-7`
-        ///   has the key `7`. Events of other streams are passed over. It does not replace
-        ///   [#streamPrefix]
+        /// @param keyAfter the prefix that precedes the key. With `order-` or `order-*`, the stream
+        ///   `order-7` has the key `7`. Events of other streams are passed over. It does not
+        ///   replace [#streamPrefix]
         /// @throws IllegalArgumentException if the class is neither a sealed interface nor a record
         ///   of one, or already has a decision
         public <I> Builder<S, E> onInputByStream(
                 Class<I> type, String keyAfter, BiFunction<S, I, Changes<E>> decide) {
+            String beginning = Prefixes.beginningOf(keyAfter);
             return add(
                     type,
                     (input, recorded) ->
-                            recorded.stream().startsWith(keyAfter)
-                                    ? recorded.stream().substring(keyAfter.length())
+                            recorded.stream().startsWith(beginning)
+                                    ? recorded.stream().substring(beginning.length())
                                     : null,
                     decide);
         }

@@ -142,6 +142,7 @@ enum Dialect {
         return connection.getSchema();
     }
 
+    /// The statement cascades, so check for [SchemaDependants] first.
     String dropSchema(String schema) {
         return "DROP SCHEMA IF EXISTS " + schema + " CASCADE";
     }

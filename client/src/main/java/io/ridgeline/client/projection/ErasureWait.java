@@ -1,5 +1,6 @@
 package io.ridgeline.client.projection;
 
+import io.ridgeline.api.forms.Prefixes;
 import io.ridgeline.api.forms.ReservedNames;
 import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.EventIterator;
@@ -35,13 +36,8 @@ final class ErasureWait {
     }
 
     private Read notices(ProjectionVersion version) {
-        Read read =
-                client.read(Source.all())
-                        .ordered()
-                        .linearizable()
-                        .erasureNotices()
-                        .type(ReservedNames.NOTICE_TYPE);
-        version.group().streamPrefixes().forEach(read::streamPrefix);
+        Read read = client.read(Source.all()).erasureNotices().type(ReservedNames.NOTICE_TYPE);
+        version.group().streamPrefixes().stream().map(Prefixes::of).forEach(read::streamPrefix);
         return read;
     }
 

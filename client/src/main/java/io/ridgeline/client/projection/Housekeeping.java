@@ -82,6 +82,10 @@ final class Housekeeping {
                 schemas.dropTables(
                         version,
                         () -> find(version).filter(ProjectionVersion::awaitsDrop).isPresent());
+            } catch (ProjectionException refusal) {
+                String reason = String.valueOf(refusal.getMessage());
+                found.get().markRefused(client, reason);
+                return Optional.of("version %d cannot be retired: %s".formatted(version, reason));
             } catch (SQLException | RuntimeException e) {
                 if (!SqlFailures.isConflict(e)) {
                     throw e;

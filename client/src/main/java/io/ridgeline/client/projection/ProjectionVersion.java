@@ -19,7 +19,13 @@ public final class ProjectionVersion {
 
     static final String DROPPED = "dropped";
 
+    private static final String REFUSED = "refused";
     private static final String RETIREMENT = "projection.retirement";
+    private static final String REFUSAL = "projection.refusal";
+
+    /// Every status of the group carries its labels.
+    private static final int REFUSAL_CHARACTERS_MAX = 1_000;
+
     private static final Pattern GROUP = Pattern.compile("(.+)\\.v([1-9][0-9]{0,8})");
 
     private final String name;
@@ -79,6 +85,12 @@ public final class ProjectionVersion {
         return hasReached(DROPPED);
     }
 
+    /// {@return the reason for which an instance has refused to drop the tables}
+    Optional<String> refusal() {
+        return Optional.ofNullable(group.labels().get(REFUSAL))
+                .filter(reason -> hasReached(REFUSED));
+    }
+
     /// Any reader can set a label, but only an operator can pause a group.
     private boolean hasReached(String step) {
         return step.equals(group.labels().get(RETIREMENT))
@@ -94,6 +106,16 @@ public final class ProjectionVersion {
                         step.isEmpty()
                                 ? Map.of(LABEL, name)
                                 : Map.of(LABEL, name, RETIREMENT, step));
+    }
+
+    void markRefused(RidgelineClient client, String reason) {
+        String brief =
+                reason.codePointCount(0, reason.length()) <= REFUSAL_CHARACTERS_MAX
+                        ? reason
+                        : reason.substring(0, reason.offsetByCodePoints(0, REFUSAL_CHARACTERS_MAX))
+                                + "...; the application's log has the whole list";
+        client.groups()
+                .setLabels(group.name(), Map.of(LABEL, name, RETIREMENT, REFUSED, REFUSAL, brief));
     }
 
     @Override

@@ -54,9 +54,10 @@ public final class Projections {
     /// Retires a version of a projection for good. A running instance of another version drops its
     /// tables, and then its group is deleted. Needs the role `operator`. After an error, repeat it.
     ///
-    /// @throws ProjectionException with [ErrorCode#COMMAND_REFUSED] if the version is running, or
-    ///   if no other one is; with [ErrorCode#TIMEOUT] if the tables are not dropped in time. Its
-    ///   group then stays paused, and the tables may still be dropped
+    /// @throws ProjectionException with [ErrorCode#COMMAND_REFUSED] if the version is running, if
+    ///   no other one is, or if views, constraints or other objects outside its schema depend on
+    ///   it, which the message lists; with [ErrorCode#TIMEOUT] if the tables are not dropped in
+    ///   time. Its group then stays paused, and the tables may still be dropped
     public void retire(String name, int version, Duration timeout) {
         Deadline deadline = new Deadline(timeout);
         ProjectionVersion old = checkRetirement(name, version, false);
@@ -67,13 +68,17 @@ public final class Projections {
         for (ProjectionVersion now = get(name, version);
                 !now.isDropped();
                 now = get(name, version)) {
-            if (now.isRunning()) {
+            if (now.isRunning() || now.refusal().isPresent()) {
                 now.mark(client, "");
                 client.groups().resume(now.group().name());
                 throw new ProjectionException(
                         ErrorCode.COMMAND_REFUSED,
-                        "cannot retire %s: an instance of it has started meanwhile, and goes on; stop it first"
-                                .formatted(now));
+                        "cannot retire %s: %s"
+                                .formatted(
+                                        now,
+                                        now.refusal()
+                                                .orElse(
+                                                        "an instance of it has started meanwhile, and goes on; stop it first")));
             } else if (!deadline.pause()) {
                 throw new ProjectionException(
                         ErrorCode.TIMEOUT,

@@ -252,7 +252,13 @@ final class Supervisor implements Session.Listener, FreshStartListener {
     /// Checks tables that may have been left alone for any time, before they count as ready.
     private List<Row> admit(List<Row> rows) throws Exception {
         for (Position seen : PositionTables.seenBy(rows)) {
-            var unused = client.read(Source.all()).after(seen).limit(0).first();
+            var unused =
+                    client.read(Source.all())
+                            .unordered()
+                            .atLeast(Position.START)
+                            .after(seen)
+                            .limit(0)
+                            .first();
         }
         // Another instance may have marked the rows, and joined, since they were read.
         List<Row> admitted =
@@ -286,7 +292,7 @@ final class Supervisor implements Session.Listener, FreshStartListener {
     }
 
     private Optional<RecordedEvent> firstEventAfter(long ordinal) {
-        Read read = client.read(Source.all()).ordered().linearizable();
+        Read read = client.read(Source.all());
         definition.streamPrefixes().forEach(read::streamPrefix);
         definition.types().forEach(read::type);
         if (definition.handlesErasures()) {

@@ -131,6 +131,13 @@ final class VersionSchemas {
                     "the schema %s has tables, but no positions of a projection; drop it yourself, or give %s another name or version"
                             .formatted(schema, definition));
         }
+        List<String> dependants = SchemaDependants.of(sql, database.dialect(), schema);
+        if (!dependants.isEmpty()) {
+            throw new ProjectionException(
+                    ErrorCode.COMMAND_REFUSED,
+                    "the schema %s is not dropped, since other objects depend on it; drop or change these first: %s"
+                            .formatted(schema, String.join(", ", dependants)));
+        }
         sql.execute(database.dialect().dropSchema(schema));
     }
 
@@ -163,6 +170,7 @@ final class VersionSchemas {
     /// Drops the tables of another version.
     ///
     /// @param isRetired asked under the lock, since the version may have been started again
+    /// @throws ProjectionException if that would drop or break objects of the application
     void dropTables(int version, BooleanSupplier isRetired) throws Exception {
         underLock(
                 version,

@@ -168,8 +168,7 @@ public final class TypedAggregates<S, E> {
         }
 
         /// Sets the partition key for the calls that name none. The default is the stream's name.
-        /// Streams with the same name but different keys are different streams, so a call with the
-        /// wrong key would find an empty one.
+        /// Without a key, a call for a stream that exists only under another one fails.
         ///
         /// @param keyOfStream returns the key for the name of a stream
         public Builder<S, E> partitionKey(UnaryOperator<String> keyOfStream) {

@@ -8,9 +8,11 @@ import io.ridgeline.api.v1.ChangeLayoutResponse;
 import io.ridgeline.api.v1.Error;
 import io.ridgeline.api.v1.FinishUpgradeRequest;
 import io.ridgeline.api.v1.FinishUpgradeResponse;
+import io.ridgeline.api.v1.GetNodeDetailsRequest;
 import io.ridgeline.api.v1.GetStatusRequest;
 import io.ridgeline.api.v1.GetStatusResponse;
 import io.ridgeline.api.v1.MemberStatus;
+import io.ridgeline.api.v1.NodeDetails;
 import io.ridgeline.api.v1.PartitionStatus;
 import io.ridgeline.api.v1.SkipEventRequest;
 import io.ridgeline.api.v1.SkipEventResponse;
@@ -68,6 +70,12 @@ final class FakeAdmin extends AdminGrpc.AdminImplBase {
             }
         }
         answers.onNext(status.build());
+        answers.onCompleted();
+    }
+
+    @Override
+    public void getNodeDetails(GetNodeDetailsRequest request, StreamObserver<NodeDetails> answers) {
+        answers.onNext(NodeDetails.newBuilder().setNode(server.name).build());
         answers.onCompleted();
     }
 

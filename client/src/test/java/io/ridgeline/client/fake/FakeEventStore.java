@@ -10,6 +10,8 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.ridgeline.api.v1.AppendAcrossRequest;
 import io.ridgeline.api.v1.AppendAcrossResponse;
+import io.ridgeline.api.v1.AppendInOrderRequest;
+import io.ridgeline.api.v1.AppendInOrderResponse;
 import io.ridgeline.api.v1.AppendRequest;
 import io.ridgeline.api.v1.AppendResponse;
 import io.ridgeline.api.v1.AppendResult;
@@ -71,6 +73,36 @@ final class FakeEventStore extends EventStoreGrpc.EventStoreImplBase {
             answers.onNext(result.getAppended());
             answers.onCompleted();
         }
+    }
+
+    @Override
+    public void appendInOrder(
+            AppendInOrderRequest request, StreamObserver<AppendInOrderResponse> answers) {
+        AppendInOrderResponse.Builder response = AppendInOrderResponse.newBuilder();
+        List<AppendRequest> kept =
+                request.getAppendsList().stream().filter(server.lostInOrder.negate()).toList();
+        if (kept.size() < request.getAppendsCount()) {
+            kept.forEach(server.store::append);
+            answers.onError(
+                    exception(
+                            Error.newBuilder()
+                                    .setCode(ErrorCode.TIMEOUT)
+                                    .setMessage("takeover")
+                                    .build()));
+            return;
+        }
+        for (AppendRequest append : kept) {
+            AppendResult result = decide(append);
+            if (result.hasError() && response.getResultsCount() == 0) {
+                answers.onError(exception(result.getError()));
+                return;
+            } else if (result.hasError()) {
+                break;
+            }
+            response.addResults(result.getAppended());
+        }
+        answers.onNext(response.build());
+        answers.onCompleted();
     }
 
     /// Only records the parts.
@@ -493,7 +525,9 @@ final class FakeEventStore extends EventStoreGrpc.EventStoreImplBase {
         server.subscriptions.incrementAndGet();
         server.subscribes.add(request);
         if (request.hasAll() && FakeMerge.serves(server)) {
-            new FakeMerge(server).subscribe(request, answers);
+            if (!refusesUnreadable(FakeSubscription.partitions(server, request), answers)) {
+                new FakeMerge(server).subscribe(request, answers);
+            }
             return;
         }
         if (refuses(FakeSubscription.partitions(server, request), answers)) {

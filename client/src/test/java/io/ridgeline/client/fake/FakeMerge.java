@@ -84,9 +84,7 @@ final class FakeMerge {
                                 .filter(it ->
                                         it.getSequence()
                                                 > FakeEventStore.place(after, it.getPartition()))
-                                .filter(it ->
-                                        filter.getTypesCount() == 0
-                                                || filter.getTypesList().contains(it.getType()))
+                                .filter(it -> FakeSubscription.matches(filter, it))
                                 .limit(Math.min(limit, server.eventsPerMessage))
                                 .toList();
         if (!events.isEmpty()) {

@@ -30,6 +30,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
@@ -47,6 +48,7 @@ public final class FakeServer implements AutoCloseable {
     final List<AppendRequest> appendRequests = new CopyOnWriteArrayList<>();
     final AtomicInteger subscriptions = new AtomicInteger();
     final AtomicInteger framesSent = new AtomicInteger();
+    volatile Predicate<AppendRequest> lostInOrder = it -> false;
     volatile Function<AppendRequest, Optional<AppendResult>> refusal = it -> Optional.empty();
     final List<Message> commands = new CopyOnWriteArrayList<>();
     final Set<Integer> upgraded = ConcurrentHashMap.newKeySet();
@@ -124,6 +126,11 @@ public final class FakeServer implements AutoCloseable {
     /// {@return the messages of all `AppendStream` calls}
     public List<AppendStreamRequest> messages() {
         return messages;
+    }
+
+    /// Fails each `AppendInOrder` call that has such a transaction, but stores its other ones.
+    public void loseInOrder(Predicate<AppendRequest> isLost) {
+        lostInOrder = isLost;
     }
 
     /// {@return the requests of all `Append` calls}

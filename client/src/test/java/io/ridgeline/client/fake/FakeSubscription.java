@@ -113,7 +113,8 @@ final class FakeSubscription {
                 }
                 return;
             }
-            List<RecordedEvent> matching = looked.stream().filter(this::matches).toList();
+            List<RecordedEvent> matching =
+                    looked.stream().filter(event -> matches(request.getFilter(), event)).toList();
             if (matching.isEmpty()) {
                 call.onNext(
                         SubscribeFrame.newBuilder()
@@ -202,8 +203,7 @@ final class FakeSubscription {
         return position.build();
     }
 
-    private boolean matches(RecordedEvent event) {
-        Filter filter = request.getFilter();
+    static boolean matches(Filter filter, RecordedEvent event) {
         return (filter.getTypesCount() == 0 || filter.getTypesList().contains(event.getType()))
                 && (filter.getStreamPrefixesCount() == 0
                         || filter.getStreamPrefixesList().stream()

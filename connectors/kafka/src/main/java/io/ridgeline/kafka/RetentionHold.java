@@ -1,5 +1,6 @@
 package io.ridgeline.kafka;
 
+import io.ridgeline.api.forms.Prefixes;
 import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.EventHandler;
 import io.ridgeline.client.Group;
@@ -10,6 +11,7 @@ import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.RidgelineException;
 import io.ridgeline.client.Subscription;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -62,8 +64,10 @@ final class RetentionHold {
     }
 
     private boolean hasSameFilter(GroupStatus group) {
-        return Set.copyOf(group.streamPrefixes())
-                        .equals(Set.copyOf(settings.list(Settings.STREAM_PREFIXES)))
+        List<String> given = settings.list(Settings.STREAM_PREFIXES);
+        Set<String> stored = Set.copyOf(group.streamPrefixes());
+        return (stored.equals(Set.copyOf(given))
+                        || stored.equals(Set.copyOf(Prefixes.beginningsOf(given))))
                 && Set.copyOf(group.types()).equals(Set.copyOf(settings.list(Settings.TYPES)))
                 && Set.copyOf(group.tags()).equals(Set.copyOf(settings.tags()));
     }

@@ -223,7 +223,7 @@ final class Settings {
 
     /// {@return a subscription to the selected events}
     SubscriptionBuilder subscription(RidgelineClient client) {
-        SubscriptionBuilder events = client.subscribe(Source.all()).ordered().name(group());
+        SubscriptionBuilder events = client.subscribe(Source.all()).name(group());
         list(STREAM_PREFIXES).forEach(events::streamPrefix);
         list(TYPES).forEach(events::type);
         tags().forEach(tag -> events.tag(tag.key(), tag.value()));

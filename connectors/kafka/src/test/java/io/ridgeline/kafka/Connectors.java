@@ -25,7 +25,7 @@ final class Connectors {
                                 Settings.SERVERS,
                                 servers,
                                 Settings.STREAM_PREFIXES,
-                                name + "-",
+                                name + "-*",
                                 Settings.TOPIC,
                                 name));
         for (int i = 0; i < further.length; i += 2) {

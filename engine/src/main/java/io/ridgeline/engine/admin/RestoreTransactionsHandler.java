@@ -92,7 +92,7 @@ record RestoreTransactionsHandler(ReplicaLog log, ReplicaContext context, Restor
             return new Refused(
                     Kind.OLD_LOG_VERSION,
                     "the log version does not allow timers; finish the upgrade, and repeat the restore");
-        } else if (context.clientBytesFree() < transaction.lengthBytes() + Entry.HEADER_BYTES) {
+        } else if (context.appendBytesFree() < transaction.lengthBytes() + Entry.HEADER_BYTES) {
             return new Refused(
                     Kind.DISK_FULL, "the disk is full; free some space, and repeat the restore");
         } else if (!(ids.check(transaction) instanceof IdCheck.Outcome.New)) {

@@ -180,6 +180,9 @@ public sealed interface EngineEvent {
     /// The coordinator has ordered a transaction that sets a timer.
     record TimerSet(PartitionId partition, long lastSequence) implements EngineEvent {}
 
+    /// The log has got the first event of a stream whose partition key is not its name.
+    record KeyedStreamBegun(PartitionId partition, String stream) implements EngineEvent {}
+
     /// A node is alive again, or silent.
     record PeerChanged(NodeId node, boolean alive) implements EngineEvent {
         @Override

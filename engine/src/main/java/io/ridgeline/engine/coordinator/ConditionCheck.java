@@ -87,6 +87,9 @@ final class ConditionCheck {
 
     /// Nothing is written to a stream or its metadata after its tombstone (X6).
     private @Nullable AppendResult checkTombstones(Transaction transaction) {
+        if (transaction.isTrim() && freesHeldEvents(Trim.kindOf(transaction))) {
+            return null;
+        }
         List<StreamKey> written =
                 transaction.isTrim()
                         ? List.of(Trim.of(transaction).stream())
@@ -103,6 +106,11 @@ final class ConditionCheck {
             }
         }
         return TimerStreams.isIn(transaction) ? checkTombstonesOfTimers(transaction) : null;
+    }
+
+    /// A tombstone may hold events, which a later trim must be able to free (X9).
+    private static boolean freesHeldEvents(Trim.Kind kind) {
+        return kind == Trim.Kind.RELEASE || kind == Trim.Kind.FORCED;
     }
 
     /// A deleted stream gets no timer, but a cancellation succeeds (J6).

@@ -14,9 +14,10 @@ public final class AncestorTrim {
     private AncestorTrim() {}
 
     /// {@return a trim that deletes the events below a version} Its id follows from its content.
-    public static Transaction of(PartitionId ancestor, StreamKey stream, long firstVersion) {
+    public static Transaction of(
+            PartitionId ancestor, Trim.Kind kind, StreamKey stream, long firstVersion) {
         Trim trim = new Trim(stream, firstVersion - 1, 0);
-        return trim.toTransaction(idOf(ancestor, trim), 0);
+        return trim.toTransaction(kind, idOf(ancestor, kind, trim), 0);
     }
 
     /// {@return whether a write is meant for a partition even after its end} That includes
@@ -27,12 +28,17 @@ public final class AncestorTrim {
                         && transaction
                                 .firstEvent()
                                 .id()
-                                .equals(idOf(ancestor, Trim.of(transaction))));
+                                .equals(
+                                        idOf(
+                                                ancestor,
+                                                Trim.kindOf(transaction),
+                                                Trim.of(transaction))));
     }
 
-    private static UUID idOf(PartitionId ancestor, Trim trim) {
+    /// A release or a forced trim may follow a held one with the same versions.
+    private static UUID idOf(PartitionId ancestor, Trim.Kind kind, Trim trim) {
         String name =
-                Trim.TYPE
+                (kind == Trim.Kind.PLAIN || kind == Trim.Kind.HELD ? Trim.TYPE : kind.name())
                         + "/"
                         + ancestor
                         + "/"

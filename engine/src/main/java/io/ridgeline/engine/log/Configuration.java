@@ -145,14 +145,28 @@ public record Configuration(
 
     /// {@return the first configuration of a new history, which has a single member}
     public Configuration forking(Member survivor, Fork fork) {
+        return new Configuration(
+                        List.of(survivor),
+                        new Quorum(1, 1, 1),
+                        logVersion,
+                        skipped,
+                        List.of(),
+                        forks,
+                        origin,
+                        endEntry)
+                .withFork(fork);
+    }
+
+    /// {@return the same members in a new history}
+    public Configuration withFork(Fork fork) {
         List<Fork> more = new ArrayList<>(forks);
         more.add(fork);
         return new Configuration(
-                List.of(survivor),
-                new Quorum(1, 1, 1),
+                members,
+                quorum,
                 Math.max(logVersion, Protocol.MEMBERSHIP_CHANGES),
                 skipped,
-                List.of(),
+                suspensions,
                 more,
                 origin,
                 endEntry);

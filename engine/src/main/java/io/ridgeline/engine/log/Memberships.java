@@ -44,16 +44,18 @@ public final class Memberships {
         clear();
         Placed last = placed(log, lastIndex);
         Placed before = last == null ? null : placed(log, last.index() - 1);
-        proven = before == null ? 0 : before.index();
+        boolean isFork =
+                before != null
+                        && last != null
+                        && !last.configuration().forks().equals(before.configuration().forks());
+        // A fork may follow an unconfirmed configuration (H22).
+        proven = before == null || isFork ? 0 : before.index();
         repeated =
                 last == null
                         || before == null
                         || last.configuration().equals(before.configuration());
         // The configuration of a recovery replaces the one before it at once (F2).
-        if (before != null
-                && last != null
-                && last.index() > watermark
-                && last.configuration().forks().equals(before.configuration().forks())) {
+        if (before != null && last != null && last.index() > watermark && !isFork) {
             placed.add(before);
         }
         if (last != null) {

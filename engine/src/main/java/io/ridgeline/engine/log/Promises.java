@@ -135,6 +135,29 @@ public final class Promises {
         return true;
     }
 
+    /// {@return whether another replica is in the history that a takeover by copies has begun after
+    /// this one (H22)}
+    public boolean isContinuedByCopies(int history, long epoch) {
+        return history == hard.history() + RestoredCopy.HISTORY_STEP
+                && RestoredCopy.isOneStep(promised, epoch);
+    }
+
+    /// {@return whether this replica has entered the history of a takeover by copies, but has no
+    /// entry of it}
+    public boolean awaitsCopyTakeover() {
+        return hard.history() >= RestoredCopy.HISTORY_STEP
+                && RestoredCopy.isOneStep(log.last().epoch(), promised);
+    }
+
+    /// Enters the history of a takeover by copies. The log is kept (H22).
+    ///
+    /// @param epoch the highest epoch that is known of the old history
+    public void enterHistoryOfCopies(long epoch) {
+        promised = Math.max(promised, epoch) + RestoredCopy.EPOCH_STEP;
+        saveHardState(
+                new HardState(promised, nobody(), hard.history() + RestoredCopy.HISTORY_STEP));
+    }
+
     /// Enters the history that the last fork in this log has begun. The fork must be durable (F2).
     public void enterForkedHistory() {
         List<Fork> forks = log.memberships().forks();

@@ -12,6 +12,7 @@ import io.ridgeline.engine.request.TimerStreams;
 import io.ridgeline.engine.state.Placement;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.StreamKey;
+import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.storage.Condition;
 import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.EntryKind;
@@ -163,6 +164,9 @@ public final class ReplicaLog {
         nextSequence += entry.eventCount();
         tail.add(nextSequence);
         context.onAppended(entry.lengthBytes());
+        if (entry.kind() == EntryKind.TRANSACTION) {
+            recordKeyedStreams(entry.transaction());
+        }
         if (isSequenceUnsure && entry.hasEvents()) {
             countEvents();
         }
@@ -394,6 +398,14 @@ public final class ReplicaLog {
         awaitSync();
     }
 
+    /// Takes the vote from a replica whose data is an older copy, and keeps its entries (H20).
+    public void revokeVote() {
+        RestoredCopy.revokeVote(log, context.random());
+        storageId = log.state().storageId();
+        replicas.readConfigurations();
+        awaitSync();
+    }
+
     // ---- durability ----
 
     void awaitSync() {
@@ -590,5 +602,17 @@ public final class ReplicaLog {
     /// {@return whether the number of events in damaged entries is unknown}
     public boolean isSequenceUnsure() {
         return isSequenceUnsure;
+    }
+
+    private void recordKeyedStreams(Transaction transaction) {
+        List<StreamKey> streams = transaction.streams();
+        for (int i = 0; i < streams.size(); i++) {
+            String name = streams.get(i).stream();
+            if (transaction.firstVersion(i) == 0
+                    && !name.equals(transaction.partitionKey())
+                    && !SystemNames.isReserved(name)) {
+                context.record(new EngineEvent.KeyedStreamBegun(partition, name));
+            }
+        }
     }
 }

@@ -10,6 +10,7 @@ import io.ridgeline.spi.quorum.Quorum;
 import io.ridgeline.spi.storage.PartitionLog;
 import io.ridgeline.spi.storage.StorageException;
 import java.util.List;
+import java.util.UUID;
 
 /// The replicas of a partition, and the standing of this one among them. It compares the members
 /// that the log names with the nodes that should hold the partition.
@@ -223,6 +224,12 @@ public final class ReplicaSet {
     /// {@return whether a configuration in force names this replica}
     public boolean isNamed() {
         return isNamed;
+    }
+
+    /// {@return whether this replica is a copy of a member, and has not been readmitted}
+    public boolean isCopy() {
+        UUID named = memberships.isEmpty() ? null : memberships.latest().storageId(self);
+        return !isVoter() && named != null && RestoredCopy.descends(log.storageId(), named);
     }
 
     /// {@return whether readers may use this replica}

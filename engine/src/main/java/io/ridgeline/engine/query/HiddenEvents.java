@@ -9,6 +9,7 @@ import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.LogReader;
+import io.ridgeline.spi.storage.support.TrimHistory;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -83,6 +84,40 @@ public final class HiddenEvents {
         return reader.mayHaveTrims()
                 ? new HiddenEvents(reader.firstVersions(Set.of(stream), lastIndex))
                 : NONE;
+    }
+
+    /// {@return the events among some transactions that a consumer group does not get} These are
+    /// the freed ones, and those that were trimmed before the group existed (X9).
+    ///
+    /// @param lastIndex the last entry whose trim counts
+    /// @param createdOrdinal the time at which the group was created
+    public static HiddenEvents forGroup(
+            List<Entry> transactions, LogReader reader, long lastIndex, long createdOrdinal) {
+        Map<StreamKey, Long> trimmed = among(transactions, reader, lastIndex).firstVersions;
+        Map<StreamKey, Long> lost = new HashMap<>();
+        for (Entry entry : trimmed.isEmpty() ? List.<Entry>of() : transactions) {
+            List<StreamKey> streams = entry.transaction().streams();
+            for (int i = 0; i < streams.size(); i++) {
+                long first = trimmed.getOrDefault(streams.get(i), 0L);
+                if (entry.transaction().firstVersion(i) < first) {
+                    lost.computeIfAbsent(
+                            streams.get(i),
+                            stream ->
+                                    firstForGroup(
+                                            new TrimHistory(reader, stream, lastIndex),
+                                            first,
+                                            createdOrdinal));
+                }
+            }
+        }
+        return new HiddenEvents(lost);
+    }
+
+    private static long firstForGroup(TrimHistory trims, long firstVersion, long createdOrdinal) {
+        long freed = trims.freedEnd();
+        return freed == firstVersion
+                ? freed
+                : Math.max(freed, trims.firstVersionAt(createdOrdinal));
     }
 
     /// {@return the events that these or other trims have deleted}

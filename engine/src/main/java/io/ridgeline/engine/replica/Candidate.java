@@ -7,6 +7,7 @@ import io.ridgeline.engine.log.Member;
 import io.ridgeline.engine.log.Promises;
 import io.ridgeline.engine.log.ReplicaLog;
 import io.ridgeline.engine.log.ReplicaLog.Applied;
+import io.ridgeline.engine.log.RestoredCopy;
 import io.ridgeline.engine.log.RestoredVote;
 import io.ridgeline.engine.message.NodeMessage.Phase;
 import io.ridgeline.engine.message.Sync.PartitionSyncResponse;
@@ -28,6 +29,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /// A replica that wants to coordinate in a new epoch.
 ///
@@ -49,6 +51,9 @@ public final class Candidate extends RoleState {
     /// others have, and all of them must promise.
     private final boolean needsAll;
 
+    /// Null unless too many members are copies for a quorum.
+    private final @Nullable CopyTakeover copies;
+
     private final Map<NodeId, TakeoverPromise> granted = new TreeMap<>();
     private final Set<NodeId> refusing = new TreeSet<>();
     private boolean requested;
@@ -57,8 +62,14 @@ public final class Candidate extends RoleState {
     private long requestAgainAt;
     private long retryNanos;
 
-    private Candidate(PartitionReplica replica, Reason reason, int failedBefore, long epoch) {
+    private Candidate(
+            PartitionReplica replica,
+            Reason reason,
+            int failedBefore,
+            long epoch,
+            @Nullable CopyTakeover copies) {
         super(replica);
+        this.copies = copies;
         this.reason = reason;
         this.failedBefore = failedBefore;
         this.epoch = epoch;
@@ -71,13 +82,24 @@ public final class Candidate extends RoleState {
     ///
     /// @param failedBefore the number of failed takeovers since there was a leader
     public static void start(PartitionReplica replica, Reason reason, int failedBefore) {
+        start(replica, reason, failedBefore, null);
+    }
+
+    static void start(
+            PartitionReplica replica,
+            Reason reason,
+            int failedBefore,
+            @Nullable CopyTakeover copies) {
         Promises promises = replica.log.promises();
+        if (copies != null && !promises.awaitsCopyTakeover()) {
+            promises.enterHistoryOfCopies(replica.leadership.heardEpoch());
+        }
         ReplicaHost host = replica.host;
         long heard = Math.max(replica.leadership.heardEpoch(), promises.epoch());
         long epoch = heard + 1;
         promises.promise(epoch, host.settings().self());
         host.record(new EngineEvent.TakeoverStarted(host.partition(), epoch, reason.name()));
-        replica.become(new Candidate(replica, reason, failedBefore, epoch));
+        replica.become(new Candidate(replica, reason, failedBefore, epoch, copies));
     }
 
     @Override
@@ -131,14 +153,17 @@ public final class Candidate extends RoleState {
     private void requestMissing() {
         boolean first = log.lastIndex() == 0;
         boolean missing = false;
+        List<UUID> members = new ArrayList<>(log.memberships().storageIds());
+        if (copies != null) {
+            members.addAll(copies.storageIds());
+        }
         for (NodeId member : replicas.nodes()) {
             if (!granted.containsKey(member)) {
                 missing = true;
                 host.send(
                         member,
                         Lane.CONTROL,
-                        new TakeoverRequest(
-                                promises.header(), first, log.memberships().storageIds()));
+                        new TakeoverRequest(promises.header(), first, members));
             }
         }
         if (missing) {
@@ -184,6 +209,9 @@ public final class Candidate extends RoleState {
 
     private long promised(NodeId node, UUID storageId) {
         TakeoverPromise promise = granted.get(node);
+        if (copies != null && promise != null) {
+            return RestoredCopy.descends(promise.header().storageId(), storageId) ? 0 : -1;
+        }
         boolean counts =
                 promise != null
                         && (promise.header().storageId().equals(storageId) || replicas.isSole());
@@ -199,6 +227,9 @@ public final class Candidate extends RoleState {
         if (!log.memberships().holdsTakeover(this::promised) || (needsAll && !allPromised())) {
             return;
         }
+        if (copies != null && !copies.haveAllPromised(granted)) {
+            return;
+        }
         List<NodeId> holders = bestHolders();
         if (!holders.isEmpty()) {
             adopted = true;
@@ -209,10 +240,19 @@ public final class Candidate extends RoleState {
             // The adopted log stops this replica.
             return;
         }
+        if (copies != null && (replicas.isVoter() || replicas.isCopy())) {
+            coordinate(copies.configuration(granted));
+            return;
+        }
         if (!replicas.isVoter() && !needsAll) {
             fail("the adopted log does not name this replica");
             return;
         }
+        coordinate(null);
+    }
+
+    /// @param first a configuration to append before the start of the epoch
+    private void coordinate(@Nullable Configuration first) {
         for (TakeoverPromise promise : granted.values()) {
             log.takeWatermark(promise.watermark());
             // Earlier coordinators may have closed any time up to it (O9).
@@ -223,7 +263,7 @@ public final class Candidate extends RoleState {
                     new EngineEvent.LogAdopted(
                             host.partition(), epoch, host.self(), log.lastIndex()));
         }
-        replica.become(new Coordinator(replica, reason, null));
+        replica.become(new Coordinator(replica, reason, first));
     }
 
     private boolean allPromised() {

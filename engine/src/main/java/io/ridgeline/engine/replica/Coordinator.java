@@ -100,7 +100,8 @@ public final class Coordinator extends RoleState {
     private long countedConfiguration;
 
     /// @param reason the reason for the takeover
-    /// @param first the first configuration of an empty log; null otherwise
+    /// @param first the first configuration of an empty log, or that of a [CopyTakeover]; null
+    ///   otherwise
     Coordinator(PartitionReplica replica, Reason reason, @Nullable Configuration first) {
         super(replica);
         this.epoch = promises.epoch();

@@ -84,7 +84,8 @@ public final class Follower extends RoleState {
                         replica.detector,
                         replica.leadership,
                         failedTakeovers,
-                        failures -> Candidate.start(replica, Reason.TAKEOVER, failures));
+                        (failures, copies) ->
+                                Candidate.start(replica, Reason.TAKEOVER, failures, copies));
         learnerCatchUp = new LearnerCatchUp(log, host, replica.detector, replica.leadership);
         removalTimer = new RemovalTimer(log, host);
         horizonGrants = new HorizonGrants(promises, host);
@@ -260,6 +261,7 @@ public final class Follower extends RoleState {
             return;
         }
         if (!page.matches()) {
+            requireConfirmedEntry(sender, page);
             catchUp.onMismatch(page);
             return;
         }
@@ -276,6 +278,19 @@ public final class Follower extends RoleState {
         catchUp.onApplied(page);
         applyBuffered(sender);
         checkVote();
+    }
+
+    /// Stops this replica if the coordinator has another entry in place of a confirmed one (H20).
+    private void requireConfirmedEntry(Incarnation sender, PartitionSyncResponse mismatch) {
+        long index = mismatch.previous().index();
+        // A write may have replaced the entry since the request.
+        if (index <= log.watermark().index()
+                && log.positionAt(index).equals(mismatch.previous())
+                && index <= mismatch.sourceLast().index()
+                && sender.equals(replica.leadership.coordinatorOf(mismatch.epoch()))) {
+            throw log.violation("the coordinator lacks the confirmed entry " + mismatch.previous())
+                    .asDivergence();
+        }
     }
 
     @Override

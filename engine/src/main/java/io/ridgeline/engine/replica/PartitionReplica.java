@@ -8,6 +8,7 @@ import io.ridgeline.engine.log.ColdLookups;
 import io.ridgeline.engine.log.Promises;
 import io.ridgeline.engine.log.ReplicaLog;
 import io.ridgeline.engine.log.ReplicaSet;
+import io.ridgeline.engine.log.RestoredCopy;
 import io.ridgeline.engine.message.FromCoordinator;
 import io.ridgeline.engine.message.FromCoordinator.RemovalConsent;
 import io.ridgeline.engine.message.NodeMessage.DigestEntry;
@@ -123,6 +124,7 @@ public final class PartitionReplica {
     /// A message of another replica of the partition.
     public void onMessage(Incarnation sender, PartitionMessage message) {
         int history = message.header().history();
+        joinCopyTakeover(history, message.epoch());
         if (promises.isFarAbove(message.epoch())
                 || history - promises.history() > HISTORY_STEP_MAX) {
             recordRefused(
@@ -137,7 +139,11 @@ public final class PartitionReplica {
             return;
         }
         if (history != promises.history() && !joinHistory(history)) {
-            onOtherHistory(sender, message, history);
+            // A page may repeat the epoch of its request, and then looks like a recovery (H22).
+            if (!(message instanceof PartitionSyncResponse
+                    && history == promises.history() + RestoredCopy.HISTORY_STEP)) {
+                onOtherHistory(sender, message, history);
+            }
             return;
         }
         switch (message) {
@@ -249,6 +255,31 @@ public final class PartitionReplica {
         }
         host.publish();
         return true;
+    }
+
+    /// Follows a takeover by copies into its history, with the whole log (H22).
+    private void joinCopyTakeover(int history, long epoch) {
+        if (!isStopped() && log.lastIndex() > 0 && promises.isContinuedByCopies(history, epoch)) {
+            promises.enterHistoryOfCopies(promises.epoch());
+            stepDown(epoch);
+        }
+    }
+
+    /// Other nodes remember a later state of this node than its data shows (H20).
+    public void onOlderCopyNoticed() {
+        if (!isStopped() && !replicas.isSole() && !replicas.isCopy()) {
+            log.revokeVote();
+            stepDown(promises.epoch());
+        }
+    }
+
+    /// Becomes a new follower, so that nothing of the last role is acknowledged.
+    private void stepDown(long byEpoch) {
+        if (role.role() == Role.FOLLOWING) {
+            become(new Follower(this));
+        } else {
+            depose(byEpoch, null);
+        }
     }
 
     /// After a recovery of an ancestor, an empty child joins its history, and an older log is
@@ -410,6 +441,7 @@ public final class PartitionReplica {
     ///   repeats every change until this node has heard it; otherwise it may have withdrawn the
     ///   claim already
     public void onDigest(Incarnation sender, DigestEntry entry, boolean knowsUs) {
+        joinCopyTakeover(entry.history(), entry.epoch());
         int ahead = entry.history() - promises.history();
         if (ahead < 0 || ahead > HISTORY_STEP_MAX || promises.isFarAbove(entry.epoch())) {
             return;

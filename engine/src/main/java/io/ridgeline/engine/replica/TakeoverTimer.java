@@ -16,7 +16,6 @@ import io.ridgeline.spi.transport.Lane;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// Decides when a follower tries to take over the partition.
@@ -32,13 +31,22 @@ final class TakeoverTimer {
     private final ReplicaContext context;
     private final FailureDetector detector;
     private final Leadership leadership;
-    private final IntConsumer takeOver;
+    private final Start takeOver;
     private final Map<NodeId, PollAnswer> answers = new TreeMap<>();
     private State state = State.IDLE;
     private long dueAt = Long.MAX_VALUE;
     private int failedAttempts;
     private boolean hasPassedTurn;
     private long nonce;
+
+    /// The action at the end of a successful poll.
+    interface Start {
+        /// Starts a takeover.
+        ///
+        /// @param failedAttempts the number of failed takeovers since there was a leader
+        /// @param copies null for an ordinary takeover
+        void start(int failedAttempts, @Nullable CopyTakeover copies);
+    }
 
     private enum State {
         /// There is a leader, or this replica may not take over.
@@ -52,14 +60,13 @@ final class TakeoverTimer {
     }
 
     /// @param failedAttempts the number of failed takeovers since there was a leader
-    /// @param takeOver starts the takeover; gets the number of failed attempts
     TakeoverTimer(
             ReplicaLog log,
             ReplicaContext context,
             FailureDetector detector,
             Leadership leadership,
             int failedAttempts,
-            IntConsumer takeOver) {
+            Start takeOver) {
         this.log = log;
         this.replicas = log.replicas();
         this.context = context;
@@ -81,7 +88,7 @@ final class TakeoverTimer {
     }
 
     private boolean mayTakeOver() {
-        boolean candidate = replicas.isVoter() || replicas.mayBegin();
+        boolean candidate = replicas.isVoter() || replicas.mayBegin() || replicas.isCopy();
         return candidate && !context.isShuttingDown() && (log.isIntact() || replicas.isSole());
     }
 
@@ -187,7 +194,9 @@ final class TakeoverTimer {
         answers.put(sender.node(), answer);
         if (log.memberships().isEmpty()) {
             decideFirst();
-        } else if (replicas.canCoordinateWith(this::consent)) {
+        } else if (!replicas.canCoordinateWith(this::consent)) {
+            decideWithCopies();
+        } else if (replicas.isVoter()) {
             decide();
         }
     }
@@ -217,6 +226,14 @@ final class TakeoverTimer {
         long consents = answers.values().stream().filter(PollAnswer::gone).count();
         if (consents >= needed) {
             startTakeover();
+        }
+    }
+
+    private void decideWithCopies() {
+        CopyTakeover copies = CopyTakeover.allowedBy(log, answers);
+        if (copies != null) {
+            state = State.IDLE;
+            takeOver.start(failedAttempts, copies);
         }
     }
 
@@ -267,6 +284,6 @@ final class TakeoverTimer {
 
     private void startTakeover() {
         state = State.IDLE;
-        takeOver.accept(failedAttempts);
+        takeOver.start(failedAttempts, null);
     }
 }

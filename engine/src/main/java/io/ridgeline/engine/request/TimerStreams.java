@@ -1,5 +1,6 @@
 package io.ridgeline.engine.request;
 
+import io.ridgeline.spi.codec.ByteReader;
 import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Tag;
@@ -65,7 +66,8 @@ public final class TimerStreams {
     }
 
     /// {@return whether an event repeats a stored one} A timer that is set again with the same id
-    /// may have another time and trace, since each attempt computes these anew (J4).
+    /// may have another trace, and its delay may begin later, since each attempt computes these
+    /// anew (J4).
     public static boolean isRepeat(Events given, Events stored) {
         return given.sameContent(stored)
                 || (given.type().equals(SET)
@@ -74,7 +76,12 @@ public final class TimerStreams {
                         && given.stream().equals(stored.stream())
                         && given.schemaId() == stored.schemaId()
                         && given.data().equals(stored.data())
-                        && writersTags(given).equals(writersTags(stored)));
+                        && writersTags(given).equals(writersTags(stored))
+                        && dueTimeOf(given).repeats(dueTimeOf(stored)));
+    }
+
+    private static DueTime dueTimeOf(Events record) {
+        return DueTime.decode(new ByteReader(record.metadata()));
     }
 
     /// {@return whether each event of a transaction [repeats][#isRepeat(Events, Events)] the one at

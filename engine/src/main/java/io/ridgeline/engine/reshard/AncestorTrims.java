@@ -10,6 +10,7 @@ import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.event.Trim;
+import io.ridgeline.spi.storage.support.TrimHistory;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
@@ -36,9 +37,18 @@ final class AncestorTrims {
     /// {@return whether a write trims a stream} A snapshot trims the one before it, which may be in
     /// an ancestor.
     static boolean trims(Transaction transaction, ReplicaLog log) {
-        return transaction.isTrim()
+        return (transaction.isTrim() && !isReturned(transaction, log))
                 || (SnapshotStreams.isIn(transaction)
                         && log.ancestry().logsOf(transaction.partitionKey()).size() > 1);
+    }
+
+    /// A coordinator of release 0.5 does not know the id of a release, and passes it on to its
+    /// child. The child must not send it back.
+    private static boolean isReturned(Transaction trim, ReplicaLog log) {
+        return Trim.kindOf(trim) != Trim.Kind.PLAIN
+                && log.ancestry().logsOf(trim.partitionKey()).stream()
+                        .skip(1)
+                        .anyMatch(ancestor -> AncestorTrim.isFor(ancestor.partition(), trim));
     }
 
     /// {@return a write that is acknowledged only once the ancestors have its trim, too}
@@ -48,11 +58,12 @@ final class AncestorTrims {
                 transaction.isTrim()
                         ? Trim.of(transaction).stream()
                         : transaction.streams().getFirst();
+        Trim.Kind kind = transaction.isTrim() ? Trim.kindOf(transaction) : Trim.Kind.PLAIN;
         return trim.withReply(result -> {
             if (result instanceof AppendResult.Appended) {
                 steps.add(() ->
                         resharding
-                                .lookUp(trim.partition(), log -> missingTrims(log, stream))
+                                .lookUp(trim.partition(), log -> missingTrims(log, kind, stream))
                                 .ifPresentOrElse(
                                         missing -> trimAncestors(trim, result, missing),
                                         () -> trim.answer(unknown(trim))));
@@ -62,15 +73,21 @@ final class AncestorTrims {
         });
     }
 
+    /// A release is missing where less is freed, and any other trim where less is hidden.
     private static SortedMap<PartitionId, Transaction> missingTrims(
-            ReplicaLog log, StreamKey stream) {
+            ReplicaLog log, Trim.Kind kind, StreamKey stream) {
         SortedMap<PartitionId, Transaction> missing = new TreeMap<>();
         long firstVersion = 0;
         for (ReplicaLog each : log.ancestry().logsOf(stream.partitionKey())) {
-            long confirmed = each.firstVersion(stream, each.watermark().index());
+            long index = each.watermark().index();
+            long confirmed =
+                    kind == Trim.Kind.RELEASE
+                            ? new TrimHistory(each.reader(), stream, index).freedEnd()
+                            : each.firstVersion(stream, index);
             long wanted = Math.min(firstVersion, each.storage().lastVersion(stream) + 1);
-            if (wanted > confirmed) {
-                missing.put(each.partition(), AncestorTrim.of(each.partition(), stream, wanted));
+            if (wanted > confirmed || (wanted > 0 && kind == Trim.Kind.FORCED)) {
+                missing.put(
+                        each.partition(), AncestorTrim.of(each.partition(), kind, stream, wanted));
             }
             firstVersion = Math.max(firstVersion, confirmed);
         }

@@ -13,8 +13,8 @@ public final class RetentionClock {
     /// Clocks agree if they differ by at most this much, and a larger step is a jump.
     public static final long TOLERANCE_MICROS = 600_000_000L;
 
-    /// The longest downtime that a node believes. Its peers are no proof, since all of them may
-    /// have started with the same wrong time.
+    /// The longest downtime that a node believes. The clocks of its peers are no proof, since all
+    /// of them may have started with the same wrong time; see [#witnessed].
     public static final long DOWNTIME_MICROS_MAX = 86_400_000_000L;
 
     /// The clocks of other nodes seem to be behind, by the time that their heartbeats take.
@@ -108,6 +108,14 @@ public final class RetentionClock {
         long own = walls.getLast();
         return OptionalLong.of(
                 own - bound > HEARTBEAT_LAG_MICROS_MAX ? bound : Math.max(own, bound));
+    }
+
+    /// {@return the time that a majority has reached without a doubt; 0 if there is none} It counts
+    /// like the confirmation of an operator.
+    ///
+    /// @param trusted the last agreed time of each other node, or 0 if it has a lead
+    public static long witnessed(List<Long> trusted, int nodes) {
+        return agreed(trusted.stream().filter(wall -> wall > 0).toList(), nodes / 2 + 1).orElse(0);
     }
 
     /// {@return the latest time that a majority of similar clocks has reached}

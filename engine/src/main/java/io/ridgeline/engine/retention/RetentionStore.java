@@ -51,8 +51,13 @@ public interface RetentionStore {
     /// A trim that takes effect only if the stream's metadata is unchanged.
     ///
     /// @param ordinal that of the event with the last version
+    /// @param ignoresGroups whether groups may still need the events
     record PlannedTrim(
-            StreamKey stream, long lastVersion, long ordinal, long nextMetadataVersion) {}
+            StreamKey stream,
+            long lastVersion,
+            long ordinal,
+            long nextMetadataVersion,
+            boolean ignoresGroups) {}
 
     Inputs load();
 

@@ -36,6 +36,11 @@ public record TrimPlanner(Inputs inputs, RetentionClock.Reading time) {
     Plan plan(StreamKey stream) {
         StreamView view = inputs.streams().apply(stream);
         Plan plan = new Plan();
+        Rule rule = inputs.rules().of(stream.stream());
+        boolean ignoresGroups =
+                rule != null
+                        && rule.ignoresGroups()
+                        && limitsOf(stream, view, rule).equals(rule.limits());
         forEachDue(
                 stream,
                 view,
@@ -47,7 +52,8 @@ public record TrimPlanner(Inputs inputs, RetentionClock.Reading time) {
                                         stream,
                                         event.version(),
                                         event.ordinal(),
-                                        view.nextMetadataVersion());
+                                        view.nextMetadataVersion(),
+                                        ignoresGroups);
                     }
                     return held == null;
                 });

@@ -353,6 +353,12 @@ public final class Shard {
         replicas.callAll(replica -> replica.role().onStopPlanned());
     }
 
+    /// Other nodes remember a later state of this node than its data shows (H20).
+    public void onOlderCopyNoticed(long nowNanos) {
+        scheduler.setNow(nowNanos);
+        replicas.callAll(PartitionReplica::onOlderCopyNoticed);
+    }
+
     /// These other nodes have no space for new events from now on.
     public void onFullPeers(Set<NodeId> nodes) {
         peers.setFull(nodes);

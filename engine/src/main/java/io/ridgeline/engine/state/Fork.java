@@ -2,15 +2,17 @@ package io.ridgeline.engine.state;
 
 import java.util.List;
 
-/// The point at which a last-resort recovery began a new history of a partition (F2).
+/// The point at which a last-resort recovery (F2), or the start from a copy of the data (H20),
+/// began a new history of a partition.
 ///
 /// @param oldHistory the history that ended
 /// @param newHistory the history that began
 /// @param lastSequence the last sequence that is known to be the same event in both; −1 if there is
 ///   none. Later events of the recovered replica were kept, but others may have been confirmed in
 ///   their place
-/// @param timeMillis the time of the recovery, in milliseconds since 1970
-/// @param reason the operator's explanation; may be empty
+/// @param timeMillis the time of the recovery, in milliseconds since 1970. [For a copy][#isOfCopy],
+///   the time up to which the copy has all events
+/// @param reason the operator's explanation; may be empty. Two fixed texts mark copies
 public record Fork(
         int oldHistory, int newHistory, long lastSequence, long timeMillis, String reason) {
     /// The start of 2026. Histories count the seconds from then on.
@@ -21,6 +23,30 @@ public record Fork(
 
     /// More than the members of a partition.
     private static final int RANKS = 16;
+
+    /// The reasons of copies. They are stored, so they never change.
+    private static final String COPY = "continued from a copy of the data";
+
+    private static final String OLDER_COPY = "continued from an older copy of the data";
+
+    /// {@return the fork at the end of a copy}
+    ///
+    /// @param isOlder whether the copy is known to lack later writes
+    public static Fork ofCopy(
+            int oldHistory, int newHistory, long lastSequence, long timeMillis, boolean isOlder) {
+        return new Fork(
+                oldHistory, newHistory, lastSequence, timeMillis, isOlder ? OLDER_COPY : COPY);
+    }
+
+    /// {@return whether a copy of the data has begun the new history}
+    public boolean isOfCopy() {
+        return reason.equals(COPY) || reason.equals(OLDER_COPY);
+    }
+
+    /// {@return false for a copy that may just have been moved}
+    public boolean isLoss() {
+        return !reason.equals(COPY);
+    }
 
     /// {@return a history above all known ones}
     ///

@@ -65,6 +65,31 @@ public record PartitionView(
         return Fork.lastSharedSequence(forks, otherHistory, history);
     }
 
+    /// {@return the history that the last known loss has begun; 0 without one}
+    public int historyOfLastLoss() {
+        int reached = history;
+        for (Fork fork : forks.reversed()) {
+            if (fork.newHistory() == reached && !fork.isLoss()) {
+                reached = fork.oldHistory();
+            }
+        }
+        return reached;
+    }
+
+    /// {@return the time in milliseconds up to which this history has all events of an earlier one;
+    /// −1 unless only copies lie between them}
+    public long completeUntilMillis(int otherHistory) {
+        long until = -1;
+        int reached = history;
+        for (Fork fork : forks.reversed()) {
+            if (reached > otherHistory && fork.newHistory() == reached && fork.isOfCopy()) {
+                until = until < 0 ? fork.timeMillis() : Math.min(until, fork.timeMillis());
+                reached = fork.oldHistory();
+            }
+        }
+        return reached == otherHistory ? until : -1;
+    }
+
     /// {@return the state after the replica was removed from this node}
     public PartitionView removed() {
         return new PartitionView(

@@ -5,7 +5,6 @@ import io.ridgeline.spi.storage.Direction;
 import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.Selection;
 import java.util.List;
-import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// Finds each timer of a partition in one log once, shortly before it is due (J3). It follows the
@@ -28,8 +27,23 @@ final class TimerCursor {
     /// The number of records that it has read, and of hours that it has passed.
     private long work;
 
+    /// Takes the timers that a cursor finds.
+    interface Receiver {
+        /// {@return false to end the page before the next timer}
+        boolean hasRoom();
+
+        /// Takes a timer.
+        ///
+        /// @param foundFrom the progress from which the timer would be found again
+        void add(TimerRecord timer, TimerProgress foundFrom);
+    }
+
     /// A search for the timers of a minute or an hour, among those that the cursor has passed.
-    private record Lookup(Selection selection, long firstMinute, long next, long lastSequence) {}
+    private record Lookup(Selection selection, long firstMinute, long next, long lastSequence) {
+        Lookup from(long sequence) {
+            return new Lookup(selection, firstMinute, sequence, lastSequence);
+        }
+    }
 
     TimerCursor(
             TimerLogs logs, PartitionId log, TimerProgress from, long nowMinute, int pageBytes) {
@@ -58,9 +72,8 @@ final class TimerCursor {
 
     /// Reads a page of the timers that were set since the last call.
     ///
-    /// @param receiver gets each timer with the progress from which it would be found again
     /// @return whether there may be more
-    boolean followLog(BiConsumer<TimerRecord, TimerProgress> receiver) {
+    boolean followLog(Receiver receiver) {
         long end = logs.lastSequence(log);
         if (sequence >= end) {
             return false;
@@ -72,8 +85,11 @@ final class TimerCursor {
                         : List.of();
         for (Entry entry : page) {
             for (TimerRecord timer : TimerRecord.allIn(entry)) {
-                if (timer.sequence() > sequence && isOwn(timer)) {
+                if (timer.sequence() > sequence && !receiver.hasRoom()) {
+                    return true;
+                } else if (timer.sequence() > sequence && isOwn(timer)) {
                     onNew(timer, receiver);
+                    sequence = timer.sequence();
                 }
             }
         }
@@ -81,20 +97,19 @@ final class TimerCursor {
         return !page.isEmpty();
     }
 
-    private void onNew(TimerRecord timer, BiConsumer<TimerRecord, TimerProgress> receiver) {
+    private void onNew(TimerRecord timer, Receiver receiver) {
         long due = TimerIndex.minuteOf(timer.setting().dueMicros());
         lastMinute = Math.max(lastMinute, due);
         if (due < minute) {
             // Its minute can be long ago, and a search from there would look up every hour since.
-            receiver.accept(timer, new TimerProgress(timer.sequence() - 1, Long.MAX_VALUE, -1));
+            receiver.add(timer, new TimerProgress(timer.sequence() - 1, Long.MAX_VALUE, -1));
         }
     }
 
     /// Reads a page of the timers that it has passed, and that are due up to a minute.
     ///
-    /// @param receiver as for [#followLog]
     /// @return whether there may be more
-    boolean followTime(long lastWanted, BiConsumer<TimerRecord, TimerProgress> receiver) {
+    boolean followTime(long lastWanted, Receiver receiver) {
         Lookup current = lookup == null ? beginLookup(lastWanted) : lookup;
         if (current == null) {
             return false;
@@ -108,19 +123,20 @@ final class TimerCursor {
                 long due = TimerIndex.minuteOf(timer.setting().dueMicros());
                 if (due >= current.firstMinute
                         && due < minute
+                        && timer.sequence() >= current.next
                         && timer.sequence() <= current.lastSequence
                         && isOwn(timer)) {
-                    receiver.accept(timer, new TimerProgress(Long.MAX_VALUE, due, -1));
+                    if (!receiver.hasRoom()) {
+                        lookup = current.from(timer.sequence());
+                        return true;
+                    }
+                    receiver.add(timer, new TimerProgress(Long.MAX_VALUE, due, -1));
                 }
             }
         }
         long next =
                 page.isEmpty() ? Long.MAX_VALUE : page.getLast().transaction().lastSequence() + 1;
-        lookup =
-                next > current.lastSequence
-                        ? null
-                        : new Lookup(
-                                current.selection, current.firstMinute, next, current.lastSequence);
+        lookup = next > current.lastSequence ? null : current.from(next);
         return true;
     }
 

@@ -2,10 +2,14 @@ package io.ridgeline.engine.timer;
 
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.StreamKey;
+import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.storage.Direction;
 import io.ridgeline.spi.storage.Entry;
+import io.ridgeline.spi.storage.EventLocation;
 import io.ridgeline.spi.storage.Selection;
 import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
 
 /// The confirmed events of a partition and of its ancestors, as its coordinator reads them. The
 /// methods may block, and throw if a log cannot be read.
@@ -35,8 +39,11 @@ public interface TimerLogs {
     /// {@return the transaction with a sequence, or the next one; empty at the end}
     List<Entry> transactionAt(PartitionId log, long sequence);
 
-    /// {@return the version that the next event of a stream of the partition gets}
-    long nextVersion(StreamKey stream);
+    /// {@return the transaction with a version of a stream of the partition, or the next one}
+    Optional<Transaction> transactionFrom(StreamKey stream, long version);
+
+    /// {@return the event with an id under a key of the partition}
+    Optional<EventLocation> event(String partitionKey, UUID id);
 
     /// {@return whether a stream of the partition has a tombstone}
     boolean isDeleted(StreamKey stream);

@@ -10,6 +10,7 @@ import io.ridgeline.spi.event.NewEvent;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.storage.Entry;
+import io.ridgeline.spi.storage.EventLocation;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -78,13 +79,33 @@ public record TimerRecord(
     /// {@return the transaction that appends the timer's event, and ends the timer} All attempts
     /// have the same ids.
     public Transaction firing(long nowMicros) {
-        NewEvent event = setting.toEvent(derivedId("event"), subject().stream(), nowMicros);
+        NewEvent event = setting.toEvent(eventId(), subject().stream(), nowMicros);
         return Transaction.of(records.partitionKey(), List.of(event, end("fired", nowMicros)));
     }
 
     /// {@return the transaction that ends the timer without its event}
     public Transaction cancelling(long nowMicros) {
         return Transaction.of(records.partitionKey(), List.of(end("cancelled", nowMicros)));
+    }
+
+    /// {@return the id of the timer's event}
+    public UUID eventId() {
+        return derivedId("event");
+    }
+
+    /// {@return whether a stored event with [#eventId] is that of this timer}
+    boolean isOwnEvent(EventLocation stored) {
+        Events event = stored.entry().transaction().events();
+        while (event.place() < stored.place() && event.next()) {
+            // Moves to the event.
+        }
+        return event.stream().equals(subject().stream()) && event.type().equals(setting.type());
+    }
+
+    /// {@return this timer with ids for its writes that no writer has taken}
+    TimerRecord withOtherIds(long nowMicros) {
+        return new TimerRecord(
+                derivedId("at/" + nowMicros), log, sequence, commitTime, records, version, setting);
     }
 
     private NewEvent end(String cause, long nowMicros) {

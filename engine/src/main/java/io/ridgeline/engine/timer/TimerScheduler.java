@@ -4,7 +4,6 @@ import io.ridgeline.engine.request.AppendCondition;
 import io.ridgeline.engine.request.AppendResult;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.Transaction;
-import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.StorageException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -12,22 +11,28 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.PriorityQueue;
+import java.util.NavigableSet;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Fires the timers of one partition, while a node coordinates it. Not thread-safe.
 ///
 /// Each firing is a conditional append, so two schedulers of one partition only waste work (J1).
-/// Memory has only the places of the timers that are due soon, up to a limit. A timer that must
-/// wait for long is forgotten, and found again by a *rewind* of the cursors. Times are in
+/// Memory has only the places of the earliest timers, up to a limit. Later ones, and those that
+/// must wait for long, are forgotten, and found again by a *rewind* of the cursors. Times are in
 /// microseconds since 1970.
 public final class TimerScheduler {
     /// The time before a minute at which its timers are loaded.
     private static final long LOOKAHEAD_MICROS = 10_000_000;
+
+    /// Timers that are due within this time keep their place in a full queue.
+    private static final long SOON_MICROS = 2_000_000;
 
     private static final long RETRY_MICROS = 1_000_000;
     private static final long REWIND_MICROS = 10_000_000;
@@ -36,13 +41,17 @@ public final class TimerScheduler {
 
     /// The limits of a scheduler.
     ///
-    /// @param queuedMax the number of timers in memory at which it loads no further page
+    /// @param queuedMax the number of timers in memory, which may change between steps
     /// @param writesMax the number of writes that are under way at a time
     /// @param workPerSave the number of records after which it stores its progress
     /// @param lookupMinutesMax the time from which on reading all timers is cheaper than looking up
     ///   each hour
     public record Limits(
-            int queuedMax, int writesMax, int pageBytes, int workPerSave, long lookupMinutesMax) {}
+            IntSupplier queuedMax,
+            int writesMax,
+            int pageBytes,
+            int workPerSave,
+            long lookupMinutesMax) {}
 
     /// An append for the partition.
     ///
@@ -56,7 +65,7 @@ public final class TimerScheduler {
     ///
     /// @param at the time of its next attempt
     /// @param foundFrom the progress from which a cursor finds it
-    /// @param hasEvent whether its event is stored already
+    /// @param isIdTaken whether an attempt has failed because of an event id
     private record Queued(
             long at,
             long due,
@@ -64,20 +73,28 @@ public final class TimerScheduler {
             long sequence,
             TimerProgress foundFrom,
             boolean isRetry,
-            boolean hasEvent) {
-        Queued again(long time, boolean isStored) {
-            return new Queued(time, due, log, sequence, foundFrom, true, hasEvent || isStored);
+            boolean isIdTaken) {
+        Queued withTakenId() {
+            return new Queued(at, due, log, sequence, foundFrom, false, true);
+        }
+
+        Queued again(long time) {
+            return new Queued(time, due, log, sequence, foundFrom, true, isIdTaken);
         }
     }
+
+    /// A timer with the transaction that ends it.
+    private record Pending(TimerRecord timer, Transaction ending) {}
 
     private final TimerLogs logs;
     private final Limits limits;
     private final SortedMap<PartitionId, TimerCursor> cursors = new TreeMap<>();
-    private final PriorityQueue<Queued> queue =
-            new PriorityQueue<>(
+    private final NavigableSet<Queued> queue =
+            new TreeSet<>(
                     Comparator.comparingLong(Queued::at)
                             .thenComparing(Queued::log)
                             .thenComparingLong(Queued::sequence));
+
     private final Set<Queued> firing = new LinkedHashSet<>();
 
     /// The progress from which the forgotten timers of each log are found again.
@@ -87,6 +104,7 @@ public final class TimerScheduler {
     private final Map<String, Long> lockedKeys = new HashMap<>();
 
     private TimerGate gate;
+    private int queuedMax;
     private long rewindAt = Long.MAX_VALUE;
     private long forgottenDue = Long.MAX_VALUE;
     private long held;
@@ -139,8 +157,8 @@ public final class TimerScheduler {
     /// storage is thrown at the end, so that one damaged record holds up no other timer (J7).
     ///
     /// @param next has a known time
-    /// @param writesMax the number of timers to fire at most
-    public void step(TimerGate next, int writesMax, Consumer<Write> writer) {
+    /// @param mayWrite asked before each firing; false ends the firing for this step
+    public void step(TimerGate next, BooleanSupplier mayWrite, Consumer<Write> writer) {
         long now = next.time().wall();
         long lastWanted = TimerIndex.minuteOf(now + LOOKAHEAD_MICROS);
         boolean rewinds =
@@ -152,12 +170,15 @@ public final class TimerScheduler {
                                                 || isFarBehind(
                                                         each.progress(), TimerIndex.minuteOf(now)));
         gate = next;
+        queuedMax = limits.queuedMax().getAsInt();
         if (rewinds) {
             beginAt(progress());
         }
         lockedKeys.values().removeIf(at -> Math.abs(now - at) > REWIND_MICROS);
-        hasMore = load(lastWanted);
-        fire(Math.min(writesMax, limits.writesMax() - firing.size()), writer);
+        // It keeps whole transactions, so it lasts only for a step.
+        RecordCache records = new RecordCache(logs);
+        hasMore = load(lastWanted, new Loader(records));
+        fire(records, () -> firing.size() < limits.writesMax() && mayWrite.getAsBoolean(), writer);
         saveProgress(writer);
         StorageException failed = failure;
         if (failed != null) {
@@ -167,11 +188,11 @@ public final class TimerScheduler {
     }
 
     /// Timers are loaded before any fires, so they usually fire in the order of their times.
-    private boolean load(long lastWanted) {
+    private boolean load(long lastWanted, Loader loader) {
         boolean isIncomplete = false;
         for (TimerCursor cursor : cursors.values()) {
             try {
-                isIncomplete |= load(cursor, lastWanted);
+                isIncomplete |= load(cursor, lastWanted, loader);
             } catch (StorageException e) {
                 failure = e;
             }
@@ -179,77 +200,127 @@ public final class TimerScheduler {
         return isIncomplete;
     }
 
-    private boolean load(TimerCursor cursor, long lastWanted) {
+    private boolean load(TimerCursor cursor, long lastWanted, Loader loader) {
         boolean mayHaveMore = true;
-        for (int pages = 0; pages < PAGES_PER_STEP && mayHaveMore && hasRoom(); pages++) {
+        for (int pages = 0; pages < PAGES_PER_STEP && mayHaveMore && loader.hasRoom(); pages++) {
             // Both advance, so that neither a stream of new timers nor a backlog starves.
-            boolean inLog = cursor.followLog(this::add);
-            mayHaveMore = cursor.followTime(lastWanted, this::add) || inLog;
+            boolean inLog = cursor.followLog(loader);
+            mayHaveMore = cursor.followTime(lastWanted, loader) || inLog;
         }
-        return mayHaveMore && hasRoom();
+        return mayHaveMore && loader.hasRoom();
     }
 
-    private boolean hasRoom() {
-        return queue.size() < limits.queuedMax();
-    }
+    /// Keeps the earliest pending timers in the queue, so that later ones delay none (J9).
+    private final class Loader implements TimerCursor.Receiver {
+        private final RecordCache records;
 
-    private void add(TimerRecord timer, TimerProgress foundFrom) {
-        long due = timer.setting().dueMicros();
-        queue.add(new Queued(due, due, timer.log(), timer.sequence(), foundFrom, false, false));
-    }
+        Loader(RecordCache records) {
+            this.records = records;
+        }
 
-    private void fire(int writesMax, Consumer<Write> writer) {
-        int writes = 0;
-        for (int checks = 0; checks < CHECKS_PER_STEP && writes < writesMax && isDue(); checks++) {
-            Queued next = queue.element();
-            TimerRecord timer = takeIfPending();
-            if (timer != null && mayFire(next, timer)) {
-                long now = gate.time().wall();
-                firing.add(next);
-                writes++;
-                writer.accept(
-                        new Write(
-                                next.hasEvent ? timer.cancelling(now) : timer.firing(now),
-                                timer.whilePending(),
-                                result -> onResult(next, timer, result)));
+        @Override
+        public boolean hasRoom() {
+            return queue.size() < queuedMax || !isSoon(queue.last().at);
+        }
+
+        @Override
+        public void add(TimerRecord timer, TimerProgress foundFrom) {
+            long due = timer.setting().dueMicros();
+            // Most timeouts are cancelled. Those that are due soon leave the queue by themselves.
+            if (isSoon(due) || mayBePending(timer)) {
+                queue.add(
+                        new Queued(
+                                due, due, timer.log(), timer.sequence(), foundFrom, false, false));
+                if (queue.size() > queuedMax) {
+                    Queued last = remove(queue.last());
+                    forget(last, last.at - SOON_MICROS / 2);
+                }
+            }
+        }
+
+        private boolean isSoon(long time) {
+            return gate.isDue(time - SOON_MICROS);
+        }
+
+        /// The attempt to fire it reports a failure.
+        private boolean mayBePending(TimerRecord timer) {
+            try {
+                return !records.hasEnded(timer);
+            } catch (StorageException _) {
+                return true;
             }
         }
     }
 
+    private void fire(RecordCache records, BooleanSupplier mayWrite, Consumer<Write> writer) {
+        for (int checks = 0;
+                checks < CHECKS_PER_STEP && isDue() && mayWrite.getAsBoolean();
+                checks++) {
+            Queued next = queue.first();
+            Pending pending = takeIfPending(records);
+            if (pending != null && mayFire(next, pending.timer)) {
+                TimerRecord timer = pending.timer;
+                Transaction ending = pending.ending;
+                firing.add(next);
+                // The record is a view of its whole entry, so the callback keeps only these values.
+                String key = timer.records().partitionKey();
+                boolean hasEvent = ending.eventCount() > 1;
+                writer.accept(
+                        new Write(
+                                ending,
+                                timer.whilePending(),
+                                result -> onResult(next, key, hasEvent, result)));
+            }
+        }
+    }
+
+    /// An import can bring the event of a timer that an earlier import has set. Any other event
+    /// with its id must not keep it from firing (J10).
+    private Transaction endingOf(Queued queued, TimerRecord timer) {
+        long now = gate.time().wall();
+        if (!queued.isIdTaken) {
+            return timer.firing(now);
+        }
+        TimerRecord renamed = timer.withOtherIds(now);
+        boolean hasEvent =
+                logs.event(timer.records().partitionKey(), timer.eventId())
+                        .filter(timer::isOwnEvent)
+                        .isPresent();
+        return hasEvent ? renamed.cancelling(now) : renamed.firing(now);
+    }
+
     private boolean isDue() {
-        return !queue.isEmpty() && gate.isDue(queue.element().at);
+        return !queue.isEmpty() && gate.isDue(queue.first().at);
     }
 
     /// Removes the first timer from the queue, unless its whole log cannot be read.
-    private @Nullable TimerRecord takeIfPending() {
+    private @Nullable Pending takeIfPending(RecordCache records) {
         try {
-            TimerRecord timer = readIfPending(queue.element());
+            Pending pending = readIfPending(queue.first(), records);
             Queued _ = take();
-            return timer;
+            return pending;
         } catch (StorageException e) {
             failure = e;
-            retry(take().again(gate.time().wall() + RETRY_MICROS, false));
+            retry(take().again(gate.time().wall() + RETRY_MICROS));
             return null;
         }
     }
 
     private Queued take() {
-        Queued first = queue.remove();
-        retrying -= first.isRetry ? 1 : 0;
-        return first;
+        return remove(queue.first());
     }
 
-    private @Nullable TimerRecord readIfPending(Queued queued) {
-        for (Entry entry : logs.transactionAt(queued.log, queued.sequence)) {
-            for (TimerRecord timer : TimerRecord.allIn(entry)) {
-                if (timer.sequence() == queued.sequence
-                        && logs.nextVersion(timer.records()) == timer.version() + 1
-                        && !logs.isDeleted(timer.subject())) {
-                    return timer;
-                }
-            }
-        }
-        return null;
+    private Queued remove(Queued queued) {
+        queue.remove(queued);
+        retrying -= queued.isRetry ? 1 : 0;
+        return queued;
+    }
+
+    private @Nullable Pending readIfPending(Queued queued, RecordCache records) {
+        TimerRecord timer = records.read(queued.log, queued.sequence);
+        return timer != null && !records.hasEnded(timer) && !logs.isDeleted(timer.subject())
+                ? new Pending(timer, endingOf(queued, timer))
+                : null;
     }
 
     /// An append waits for a lock, so a locked key gets one attempt at a time (J7).
@@ -262,7 +333,7 @@ public final class TimerScheduler {
         String key = timer.records().partitionKey();
         Long attemptAt = lockedKeys.get(key);
         if (attemptAt != null && !gate.isDue(attemptAt)) {
-            retry(queued.again(attemptAt, false));
+            retry(queued.again(attemptAt));
             return false;
         } else if (attemptAt != null) {
             lockedKeys.put(key, gate.time().wall() + RETRY_MICROS);
@@ -270,43 +341,44 @@ public final class TimerScheduler {
         return true;
     }
 
-    private void onResult(Queued queued, TimerRecord timer, AppendResult result) {
-        if (result instanceof AppendResult.Appended appended
-                && !appended.duplicate()
-                && !queued.hasEvent) {
+    private void onResult(Queued queued, String key, boolean hasEvent, AppendResult result) {
+        if (result instanceof AppendResult.Appended appended && !appended.duplicate() && hasEvent) {
             fired++;
         }
         if (!firing.remove(queued)) {
             // A rewind finds the timer again.
             return;
         }
-        String key = timer.records().partitionKey();
         long retryAt = gate.time().wall() + RETRY_MICROS;
         switch (result) {
             case AppendResult.Appended _,
                     AppendResult.VersionConflict _,
                     AppendResult.StreamDeleted _ ->
                     lockedKeys.remove(key);
-            // An import has brought the event of a timer that an earlier import has set.
-            case AppendResult.EventIdConflict _ -> retry(queued.again(retryAt, true));
+            // A retry could be forgotten, and the next attempt would use the same id.
+            case AppendResult.EventIdConflict _ -> queue.add(queued.withTakenId());
             case AppendResult.Locked _ -> {
                 lockedKeys.put(key, retryAt);
-                retry(queued.again(retryAt, false));
+                retry(queued.again(retryAt));
             }
-            default -> retry(queued.again(retryAt, false));
+            default -> retry(queued.again(retryAt));
         }
     }
 
     /// Timers that cannot fire leave half of the memory to the others (J7).
     private void retry(Queued queued) {
-        if (retrying < limits.queuedMax() / 2) {
-            retrying++;
-            queue.add(queued);
+        if (retrying < queuedMax / 2) {
+            retrying += queue.add(queued) ? 1 : 0;
         } else {
-            forgotten.merge(queued.log, queued.foundFrom, TimerProgress::earliest);
-            forgottenDue = Math.min(forgottenDue, queued.due);
-            rewindAt = Math.min(rewindAt, gate.time().wall() + REWIND_MICROS);
+            forget(queued, gate.time().wall() + REWIND_MICROS);
         }
+    }
+
+    /// @param findAt the time of the rewind that finds it again
+    private void forget(Queued queued, long findAt) {
+        forgotten.merge(queued.log, queued.foundFrom, TimerProgress::earliest);
+        forgottenDue = Math.min(forgottenDue, queued.due);
+        rewindAt = Math.min(rewindAt, findAt);
     }
 
     private SortedMap<PartitionId, TimerProgress> progress() {

@@ -1,5 +1,6 @@
 package io.ridgeline.engine.timer;
 
+import io.ridgeline.engine.request.DueTime;
 import io.ridgeline.engine.request.TimerStreams;
 import io.ridgeline.spi.codec.ByteReader;
 import io.ridgeline.spi.codec.ByteWriter;
@@ -19,8 +20,8 @@ import java.util.stream.Stream;
 /// The content of a record that sets a timer. Times are in microseconds since 1970.
 ///
 /// The record has the schema id and the tags of the timer's event, and the tags of [TimerIndex].
-/// Its data is: u8 format 1, string type. Its metadata is: u8 flags (1 paused, 2 delay), varint due
-/// time, varint time of the request, and the metadata of the event.
+/// Its data is: u8 format 1, string type. Its metadata is a [DueTime], and the metadata of the
+/// event.
 ///
 /// @param type that of its event, like the tags, the schema id and the metadata
 /// @param requestMicros the time at which a node has received the request
@@ -36,8 +37,7 @@ public record TimerSetting(
         boolean isDelay,
         boolean isPaused) {
     private static final int FORMAT = 1;
-    private static final int PAUSED = 1;
-    private static final int DELAY = 2;
+
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0).asReadOnlyBuffer();
     private static final ByteBuffer EMPTY_OBJECT =
             ByteBuffer.wrap("{}".getBytes(StandardCharsets.UTF_8)).asReadOnlyBuffer();
@@ -52,18 +52,16 @@ public record TimerSetting(
             throw new MalformedDataException("a timer has the unknown format " + format);
         }
         ByteReader in = new ByteReader(record.metadata());
-        int flags = in.u8();
-        long dueMicros = in.size();
-        long requestMicros = in.size();
+        DueTime time = DueTime.decode(in);
         return new TimerSetting(
                 data.string(),
                 TimerStreams.writersTags(record),
                 record.schemaId(),
                 in.rest(),
-                dueMicros,
-                requestMicros,
-                (flags & DELAY) != 0,
-                (flags & PAUSED) != 0);
+                time.dueMicros(),
+                time.requestMicros(),
+                time.isDelay(),
+                time.isPaused());
     }
 
     /// {@return the same with other metadata for the event}
@@ -78,9 +76,7 @@ public record TimerSetting(
         data.u8(FORMAT);
         data.string(type);
         ByteWriter out = new ByteWriter(metadata.remaining() + 24);
-        out.u8((isPaused ? PAUSED : 0) | (isDelay ? DELAY : 0));
-        out.varint(dueMicros);
-        out.varint(requestMicros);
+        new DueTime(dueMicros, requestMicros, isDelay, isPaused).encode(out);
         out.raw(metadata.duplicate());
         return new NewEvent(
                 id,

@@ -3,6 +3,7 @@ package io.ridgeline.engine.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ridgeline.engine.MemoryBucket;
+import io.ridgeline.engine.Protocol;
 import io.ridgeline.spi.Incarnation;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
@@ -198,10 +199,11 @@ class MembershipsTest {
 
         @Test
         void ofALaterLogVersionBeginsAlike() {
-            Configuration later = configuration(1, 1, 0).withLogVersion(9);
+            int version = Protocol.VERSIONS.max() + 1;
+            Configuration later = configuration(1, 1, 0).withLogVersion(version);
             ByteBuffer payload = later.encode();
 
-            assertThat(payload.get(0)).isEqualTo((byte) 9);
+            assertThat(payload.get(0)).isEqualTo((byte) version);
             assertThat(Configuration.decode(payload)).isEqualTo(later);
         }
     }

@@ -32,6 +32,18 @@ class RetentionClockTest {
     }
 
     @Test
+    void aMajorityWithoutADoubtEndsTheDoubtOfANodeThatWasAway() {
+        long now = START + 9 * DAY;
+        List<Long> walls = List.of(now, now, now);
+        for (List<Long> tooFew : List.of(List.of(now), List.of(now, 0L), List.of(START, START))) {
+            assertThat(clock.read(walls, 3, 0, RetentionClock.witnessed(tooFew, 3)).lead())
+                    .isEqualTo(9 * DAY);
+        }
+        assertThat(clock.read(walls, 3, 0, RetentionClock.witnessed(List.of(now, now), 3)).lead())
+                .isZero();
+    }
+
+    @Test
     void aShortDowntimeIsBelieved() {
         assertThat(clock.read(List.of(0L, START + DAY, START + DAY), 3, 0, 0).lead()).isZero();
     }

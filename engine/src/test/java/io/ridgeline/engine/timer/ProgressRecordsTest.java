@@ -7,13 +7,16 @@ import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.storage.Direction;
 import io.ridgeline.spi.storage.Entry;
+import io.ridgeline.spi.storage.EventLocation;
 import io.ridgeline.spi.storage.LogPosition;
 import io.ridgeline.spi.storage.Selection;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 /// Partition 1 is the child of partition 0. Each log has at most one record.
@@ -131,8 +134,13 @@ class ProgressRecordsTest {
         }
 
         @Override
-        public long nextVersion(StreamKey stream) {
-            return 0;
+        public Optional<Transaction> transactionFrom(StreamKey stream, long version) {
+            return Optional.empty();
+        }
+
+        @Override
+        public Optional<EventLocation> event(String partitionKey, UUID id) {
+            return Optional.empty();
         }
 
         @Override

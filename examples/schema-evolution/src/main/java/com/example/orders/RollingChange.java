@@ -33,7 +33,8 @@ public final class RollingChange {
     }
 
     public static void main(String[] arguments) throws Exception {
-        try (RidgelineClient client = RidgelineClient.connect(arguments.length > 0 ? arguments[0] : "localhost:8080")) {
+        try (RidgelineClient client =
+                RidgelineClient.connect(arguments.length > 0 ? arguments[0] : "localhost:8080")) {
             new RollingChange(client).run();
         }
     }
@@ -47,8 +48,12 @@ public final class RollingChange {
         produce(id -> OldRelease.orderPlaced(id, 10)).get();
 
         // 2. The registry refuses a change that would break them, and accepts another one.
-        attempt("renaming the total", () -> client.schemas().check(TYPE, 0, schema("order-placed-renamed.json")));
-        attempt("adding the channel", () -> client.schemas().register(TYPE, 2, schema("order-placed-2.json")));
+        attempt(
+                "renaming the total",
+                () -> client.schemas().check(TYPE, 0, schema("order-placed-renamed.json")));
+        attempt(
+                "adding the channel",
+                () -> client.schemas().register(TYPE, 2, schema("order-placed-2.json")));
 
         // 3. Both releases run at the same time.
         NewRelease newRelease = new NewRelease();
@@ -61,8 +66,13 @@ public final class RollingChange {
         System.out.println("old consumer: " + oldRelease.revenueCents());
         System.out.println("new consumer: " + newRelease.revenueCentsByChannel());
 
-        // 4. A node with ridgeline.schema.validation=enforce keeps the bugs of producers out.
-        attempt("an order by fax", () -> client.append(prefix + "fax").event(NewRelease.orderPlaced("fax", 5, "fax")).send());
+        // 4. The node keeps the bugs of producers out.
+        attempt(
+                "an order by fax",
+                () ->
+                        client.append(prefix + "fax")
+                                .event(NewRelease.orderPlaced("fax", 5, "fax"))
+                                .send());
     }
 
     private CompletableFuture<Void> produce(Function<String, EventData> orderPlaced) {
@@ -82,7 +92,6 @@ public final class RollingChange {
         AtomicInteger seen = new AtomicInteger();
         Subscription subscription =
                 client.subscribe(Source.all())
-                        .ordered()
                         .streamPrefix(prefix)
                         .start(event -> {
                             consumer.onEvent(event);
@@ -105,7 +114,8 @@ public final class RollingChange {
 
     private static SchemaDefinition schema(String resource) {
         try (InputStream in = RollingChange.class.getResourceAsStream("/" + resource)) {
-            return SchemaDefinition.jsonSchema(new String(in.readAllBytes(), StandardCharsets.UTF_8));
+            return SchemaDefinition.jsonSchema(
+                    new String(in.readAllBytes(), StandardCharsets.UTF_8));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -1,6 +1,7 @@
 package io.ridgeline.console;
 
 import io.ridgeline.admin.json.JsonFields;
+import io.ridgeline.api.forms.Prefixes;
 import io.ridgeline.client.Read;
 import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RidgelineClient;
@@ -24,7 +25,7 @@ record EventSelection(Source source, String streamPrefix, String type, @Nullable
     static EventSelection of(Parameters parameters) {
         return new EventSelection(
                 source(parameters),
-                parameters.text("prefix"),
+                Prefixes.beginningOf(parameters.text("prefix")),
                 parameters.text("type"),
                 tag(parameters.text("tag")));
     }
@@ -74,7 +75,7 @@ record EventSelection(Source source, String streamPrefix, String type, @Nullable
     Read read(RidgelineClient client) {
         Read read = client.read(source);
         if (!streamPrefix.isEmpty()) {
-            read.streamPrefix(streamPrefix);
+            read.streamPrefix(Prefixes.of(streamPrefix));
         }
         if (!type.isEmpty()) {
             read.type(type);
@@ -90,8 +91,7 @@ record EventSelection(Source source, String streamPrefix, String type, @Nullable
     Read newestFirst(RidgelineClient client, Parameters parameters) {
         Instant until = parameters.time("until");
         boolean isAll = source.equals(Source.all());
-        // A local read also works without a quorum.
-        Read read = read(client).local().backward();
+        Read read = read(client).backward();
         if (isAll && !parameters.text("before").isEmpty()) {
             read.afterOrdinal(parameters.ordinal("before"));
         } else if (isAll && until != null) {
@@ -113,7 +113,7 @@ record EventSelection(Source source, String streamPrefix, String type, @Nullable
     SubscriptionBuilder subscribe(RidgelineClient client) {
         SubscriptionBuilder subscription = client.subscribe(source);
         if (!streamPrefix.isEmpty()) {
-            subscription.streamPrefix(streamPrefix);
+            subscription.streamPrefix(Prefixes.of(streamPrefix));
         }
         if (!type.isEmpty()) {
             subscription.type(type);

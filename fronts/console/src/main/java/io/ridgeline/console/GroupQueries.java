@@ -3,6 +3,7 @@ package io.ridgeline.console;
 import io.ridgeline.admin.GroupText;
 import io.ridgeline.admin.json.GroupJson;
 import io.ridgeline.admin.json.JsonFields;
+import io.ridgeline.api.forms.Prefixes;
 import io.ridgeline.client.GroupStatus;
 import io.ridgeline.client.Groups;
 import io.ridgeline.client.RidgelineClient;
@@ -23,7 +24,10 @@ final class GroupQueries {
     static JsonFields groups(RidgelineClient client, Parameters parameters) {
         List<GroupStatus> all =
                 client.groups().list().stream()
-                        .filter(group -> group.name().startsWith(parameters.text("prefix")))
+                        .filter(group ->
+                                group.name()
+                                        .startsWith(
+                                                Prefixes.beginningOf(parameters.text("prefix"))))
                         .toList();
         Comparator<GroupStatus> byUrgency =
                 Comparator.comparingInt(GroupStatus::parkedStreams).thenComparing(GroupStatus::lag);

@@ -25,7 +25,10 @@ final class SchemaQueries {
     static JsonFields schemas(RidgelineClient client, Parameters parameters) {
         List<Schemas.Summary> all =
                 client.schemas().list("").stream()
-                        .filter(each -> each.type().startsWith(parameters.text("prefix")))
+                        .filter(each ->
+                                each.type()
+                                        .startsWith(
+                                                Prefixes.beginningOf(parameters.text("prefix"))))
                         .toList();
         Map<String, Compatibility> rules = client.schemas().rules();
         return new JsonFields()

@@ -1,6 +1,7 @@
 package io.ridgeline.console;
 
 import io.ridgeline.admin.json.JsonFields;
+import io.ridgeline.api.forms.Prefixes;
 import io.ridgeline.api.forms.ReservedNames;
 import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RetentionRule;
@@ -35,7 +36,9 @@ final class StreamQueries {
     /// {@return a [ScanStep] for the newest event of each stream} Later steps can repeat a stream,
     /// so the page asks for more `items` than it has.
     static JsonFields recent(RidgelineClient client, Parameters parameters, EventDecoder decoder) {
-        EventSelection all = new EventSelection(Source.all(), parameters.text("prefix"), "", null);
+        EventSelection all =
+                new EventSelection(
+                        Source.all(), Prefixes.beginningOf(parameters.text("prefix")), "", null);
         Set<List<String>> seen = new HashSet<>();
         return ScanStep.backward(
                 client,
@@ -55,7 +58,7 @@ final class StreamQueries {
     static JsonFields details(RidgelineClient client, Parameters parameters) {
         String stream = parameters.name("stream");
         String key = parameters.text("key").isEmpty() ? stream : parameters.text("key");
-        StreamRange range = client.range(stream, key);
+        StreamRange range = client.range(stream, parameters.text("key"));
         Optional<RecordedEvent> metadata =
                 client.read(Source.stream(ReservedNames.METADATA_PREFIX + stream, key))
                         .backward()

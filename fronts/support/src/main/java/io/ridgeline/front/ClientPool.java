@@ -8,6 +8,7 @@ import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.runtime.access.Credentials;
 import io.ridgeline.runtime.access.DelegatedLogins;
 import io.ridgeline.runtime.config.RidgelineConfig;
+import io.ridgeline.runtime.context.RunningNode;
 import io.ridgeline.runtime.node.Node;
 import io.vertx.core.Vertx;
 import java.security.cert.X509Certificate;
@@ -35,10 +36,11 @@ public final class ClientPool {
     private final Node node;
     private final Supplier<List<X509Certificate>> ownChain;
     private final Vertx vertx;
+    private final TlsProbe probe = new TlsProbe();
     private final Map<Key, Pooled> clients = new HashMap<>();
 
     /// @param ownChain the certificates of this node; a renewal needs new clients
-    private record Key(Credentials credentials, List<X509Certificate> ownChain) {}
+    private record Key(Credentials credentials, List<X509Certificate> ownChain, boolean usesTls) {}
 
     private static final class Pooled {
         final RidgelineClient client;
@@ -59,13 +61,27 @@ public final class ClientPool {
 
     /// Runs an action with a client that is logged in with verified credentials.
     public JsonFields use(Credentials credentials, Function<RidgelineClient, JsonFields> action) {
-        Key key = new Key(credentials, ownChain.get());
+        Key key = new Key(credentials, ownChain.get(), usesTls());
         Pooled pooled = acquire(key);
         try {
             return action.apply(pooled.client);
         } finally {
             release(key, pooled);
         }
+    }
+
+    private boolean usesTls() {
+        RidgelineConfig config = node.configuration().values();
+        boolean hasCertificate = config.tls().certificate().isPresent();
+        if (!hasCertificate || !config.tls().mesh()) {
+            return hasCertificate;
+        }
+        RunningNode running = ifRunning(Optional.ofNullable(node.running()));
+        return probe.allAcceptTls(
+                running.reachableMembers().stream()
+                        .map(each -> running.clientAddress(each.node()))
+                        .toList(),
+                () -> NodeCertificates.trusted(ownChain.get(), config.console().ca()));
     }
 
     /// {@return the address at which clients reach this node, as host:port}
@@ -126,7 +142,7 @@ public final class ClientPool {
                         .readTimeout(TIMEOUT)
                         .failFast()
                         .userAgent("ridgeline-console");
-        if (config.tls().certificate().isPresent()) {
+        if (key.usesTls()) {
             // Only this address is certain to be in the certificate.
             client.servers(advertisedAddress())
                     .tls(NodeCertificates.trusted(key.ownChain(), config.console().ca()));

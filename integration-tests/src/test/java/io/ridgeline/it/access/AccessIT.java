@@ -478,12 +478,14 @@ class AccessIT {
     void theClientReportsDeniedAppends() {
         String token = addUser("appender", "--role", "writer", "--streams", "mine-");
         events(token);
-        try (RidgelineClient client = client().token(token).build()) {
+        try (RidgelineClient client = client().token(token).build();
+                RidgelineClient operator = client().token(admin).build()) {
+            operator.schemas().register("Described", SchemaDefinition.jsonSchema("{}"));
             client.append("mine-1").event("Happened", "{}").send();
             assertThatThrownBy(() -> client.append("yours-1").event("Happened", "{}").send())
                     .isInstanceOf(AccessDeniedException.class)
                     .hasMessageContaining("yours-1");
-            EventData unknownSchema = EventData.json("Happened", "{}").withSchemaId(9);
+            EventData unknownSchema = EventData.json("Described", "{}").withSchemaId(9);
             assertThatThrownBy(() -> client.append("mine-1").event(unknownSchema).send())
                     .isInstanceOfSatisfying(
                             RidgelineException.class,

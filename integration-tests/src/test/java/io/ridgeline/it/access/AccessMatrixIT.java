@@ -304,7 +304,7 @@ class AccessMatrixIT {
                 rows,
                 Audience.READERS_AND_OPERATORS_OF_THE_STREAM,
                 "ConsumerGroups",
-                "CreateGroup GetGroup ListParkedStreams AwaitGroup");
+                "CreateGroup GetGroup ListParkedStreams AwaitGroup ChangeGroupAccess");
         put(
                 rows,
                 Audience.UNLIMITED_OPERATORS,
@@ -387,6 +387,7 @@ class AccessMatrixIT {
                                     .build();
                     // The name is the first field of all these requests.
                     case "ConsumerGroups/CreateGroup",
+                            "ConsumerGroups/ChangeGroupAccess",
                             "ConsumerGroups/AdvanceGroup",
                             "ConsumerGroups/GetGroup",
                             "ConsumerGroups/ListParkedStreams",
@@ -517,7 +518,8 @@ class AccessMatrixIT {
     @Test
     void aLimitedEraserErasesOnlyItsOwnStreamsByName() {
         try (RidgelineClient client = client(add("eraser", true))) {
-            assertThat(client.erasures().erase(Erase.stream(OWN + "nothing")).events()).isZero();
+            assertThatThrownBy(() -> client.erasures().erase(Erase.stream(OWN + "nothing")))
+                    .hasMessageContaining("has never had events");
             for (Erase wide :
                     List.of(
                             Erase.key(OWN + 1),
@@ -998,7 +1000,7 @@ class AccessMatrixIT {
     }
 
     @Test
-    void aLimitedWriterUsesTagsOnlyUnderItsOwnKeysAndSharedOnes() {
+    void aLimitedWriterWritesOnlyUnderItsOwnKeysAndSharedOnes() {
         try (RidgelineClient client = client(add("writer", true))) {
             EventData tagged = EventData.json("Claimed", "{}").withTag("email", "ann@example.org");
             assertThatThrownBy(() ->
@@ -1006,7 +1008,10 @@ class AccessMatrixIT {
                     .isInstanceOf(AccessDeniedException.class)
                     .hasMessageContaining("ridgeline.auth.shared-keys");
 
-            client.append(OWN + "x").partitionKey("users").event("Claimed", "{}").send();
+            assertThatThrownBy(
+                            client.append(OWN + "x").partitionKey("users").event("Claimed", "{}")
+                                    ::send)
+                    .isInstanceOf(AccessDeniedException.class);
             for (String key : List.of(OWN + "key", "own", "cart-7")) {
                 client.append(OWN + "x")
                         .partitionKey(key)

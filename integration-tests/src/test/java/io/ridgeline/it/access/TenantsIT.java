@@ -37,7 +37,6 @@ class TenantsIT {
             Node.on(folder.resolve("data"))
                     .with("ridgeline.partitions", "1")
                     .with("ridgeline.auth.users", users.toString())
-                    .with("ridgeline.auth.isolate-keys", "true")
                     .with("ridgeline.auth.shared-keys", "shared")
                     .start();
     private final RidgelineClient admin = connect(adminToken);

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grpc.StatusRuntimeException;
 import io.ridgeline.api.v1.AppendRequest;
 import io.ridgeline.api.v1.AppendResponse;
+import io.ridgeline.api.v1.ChangeGroupAccessRequest;
+import io.ridgeline.api.v1.ConsumerGroupsGrpc;
 import io.ridgeline.api.v1.ListAuditRecordsRequest;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.SchemaDefinition;
@@ -43,12 +45,11 @@ class SchemaIT {
 
     @BeforeAll
     static void start() {
-        cluster = LocalCluster.of(FOLDER, 4, node -> configured(node, "enforce")).start();
+        cluster = LocalCluster.of(FOLDER, 4, SchemaIT::configured).start();
     }
 
-    private static Node.Launcher configured(Node.Launcher node, String validation) {
-        return node.replacing("ridgeline.partitions", Integer.toString(PARTITIONS))
-                .with("ridgeline.schema.validation", validation);
+    private static Node.Launcher configured(Node.Launcher node) {
+        return node.replacing("ridgeline.partitions", Integer.toString(PARTITIONS));
     }
 
     @AfterAll
@@ -80,6 +81,42 @@ class SchemaIT {
                             }
                         },
                         Set.of("ok", "SCHEMA_MISMATCH")::contains);
+    }
+
+    @Test
+    void allNodesEnforceTheFirstSchemaOfATypeAtOnceAndLeaveOtherTypesAlone() {
+        try (RidgelineClient client = connect(cluster.addresses())) {
+            cluster.nodes()
+                    .forEach(node -> assertThat(append(node, "First", 2, "2")).isEqualTo("ok"));
+            client.schemas().register("First", SchemaDefinition.jsonSchema("{\"maximum\": 1}"));
+            for (Node node : cluster.nodes()) {
+                assertThat(append(node, "First", 1, "2")).isEqualTo("SCHEMA_MISMATCH");
+                assertThat(append(node, "First", 99, "1")).isEqualTo("SCHEMA_MISMATCH");
+                assertThat(append(node, "Unregistered", 2, "2")).isEqualTo("ok");
+            }
+        }
+    }
+
+    /// Like the registry, the groups have a node without a replica, which has to ask for their log
+    /// version.
+    @Test
+    void everyNodeTakesTheRequestsThatNeedAFinishedUpgrade() {
+        for (Node node : cluster.nodes()) {
+            try (RidgelineClient client = connect("127.0.0.1:" + node.port())) {
+                client.group("claimed").create();
+                String owner = "user" + node.port();
+                assertThat(
+                                ConsumerGroupsGrpc.newBlockingStub(node.channel())
+                                        .changeGroupAccess(
+                                                ChangeGroupAccessRequest.newBuilder()
+                                                        .setGroup("claimed")
+                                                        .setOwner(owner)
+                                                        .build())
+                                        .getStatus()
+                                        .getOwner())
+                        .isEqualTo(owner);
+            }
+        }
     }
 
     @Test
@@ -166,7 +203,10 @@ class SchemaIT {
         assertThat(cli.run("import", "flags.jsonl").err()).contains("SCHEMA_MISMATCH");
         cli.lines("backup", "create", "backups");
 
-        try (Node single = configured(Node.on(FOLDER.resolve("restored")), "warn").start();
+        try (Node single =
+                        configured(Node.on(FOLDER.resolve("restored")))
+                                .with("ridgeline.schema.validation", "warn")
+                                .start();
                 RidgelineClient original = connect(cluster.addresses());
                 RidgelineClient restored = connect("127.0.0.1:" + single.port())) {
             Cli atSingle = new Cli(FOLDER, single.port());

@@ -22,7 +22,9 @@ import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
@@ -154,7 +156,8 @@ class BackupS3IT {
                             "backup-000002.complete",
                             "backup-000002.first",
                             "backup-000003",
-                            "backup-000003.complete");
+                            "backup-000003.complete",
+                            "checked-3-0");
             store.delete("backup-000002/p0-h0-0.events");
         }
         assertFails(
@@ -191,6 +194,27 @@ class BackupS3IT {
                     .map(ObjectVersion::key)
                     .containsExactly("foreign");
             good(command(port, "backup", "verify", url, "--json"));
+        }
+    }
+
+    @Test
+    void aBackupNeedsAKeyOrTheWordUnencrypted() throws IOException {
+        Map<String, String> keyless = new HashMap<>(S3Server.environment(port));
+        keyless.remove("RIDGELINE_BACKUP_KEY");
+        try (Node node =
+                        Node.on(FOLDER.resolve("plain")).with("ridgeline.partitions", "1").start();
+                S3Store store = store(port, "plain", PATIENCE)) {
+            String create =
+                    "backup create s3://backups/plain --json --server=127.0.0.1:" + node.port();
+            Command silent = Command.ridgeline(FOLDER, create.split(" ", -1)).with(keyless);
+            Command explicit =
+                    Command.ridgeline(FOLDER, (create + " --unencrypted").split(" ", -1));
+
+            assertFails(silent, "RIDGELINE_BACKUP_KEY", "--unencrypted");
+            assertThat(store.list("")).isEmpty();
+            assertThat(good(explicit.with(keyless)).get("encrypted").asBoolean()).isFalse();
+            assertFails(silent, "--unencrypted");
+            assertFails(explicit.with(S3Server.environment(port)), "--unencrypted excludes");
         }
     }
 

@@ -296,7 +296,7 @@ class FireDrillIT {
                                 .filteredOn(each -> each.node().equals(node))
                                 .allMatch(each -> each.code().equals("FENCED")));
         ridgeline("partition", "rejoin", "--all", "--node", node, "--dry-run");
-        ridgeline("partition", "rejoin", "--all", "--node", node, "--export", file);
+        ridgeline("partition", "rejoin", "--all", "--node", node, "--export", file, "--yes");
     }
 
     private void check(ClusterLoad load) {

@@ -41,6 +41,7 @@ class BenchReportIT {
             assertThat(
                             cli.lines(
                                     "bench",
+                                    "--yes",
                                     "mixed",
                                     "--rate=100",
                                     "--subscribers=2",
@@ -57,6 +58,7 @@ class BenchReportIT {
             Outcome outcome =
                     cli.command(
                                     "bench",
+                                    "--yes",
                                     "--report=report.html",
                                     "--seconds=0.1",
                                     "--timeout=60s",

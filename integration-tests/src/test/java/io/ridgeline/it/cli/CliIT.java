@@ -50,7 +50,7 @@ class CliIT {
     }
 
     @Test
-    void addingAUserToAFileWarnsThatItIgnoresTheServerVariable() {
+    void addingAUserFollowsTheServerVariableUnlessTheFileIsNamed() {
         Path folder = TestEnvironment.folder(CliIT.class, "user");
 
         Outcome added =
@@ -60,11 +60,15 @@ class CliIT {
 
         assertThat(added.exit()).as("%s", added).isZero();
         assertThat(added.out()).hasLineCount(1);
-        assertThat(added.err())
-                .contains(
-                        "changes only the local file " + folder.resolve("users"),
-                        "repeat the command with --server localhost:1");
+        assertThat(added.err()).contains("to the local file " + folder.resolve("users"));
         assertThat(folder.resolve("users")).content().contains("ann");
+
+        Outcome sent =
+                Command.ridgeline(folder, "user", "add", "bob")
+                        .with("RIDGELINE_SERVER", "localhost:" + node.port())
+                        .run();
+        assertThat(sent.exit()).as("a node without logins refuses users: %s", sent).isOne();
+        assertThat(folder.resolve("conf")).doesNotExist();
     }
 
     @Test
@@ -207,7 +211,9 @@ class CliIT {
                 .isBetween(before, Instant.now().plusSeconds(1));
 
         assertThat(script.json("get", id)).isEqualTo(event);
-        assertThat(cli.lines("read", "--stream", "whole")).as("under its own key").isEmpty();
+        assertThat(cli.lines("read", "--stream", "whole", "--partition-key", "whole"))
+                .as("under its own key")
+                .isEmpty();
     }
 
     @Test
@@ -354,6 +360,7 @@ class CliIT {
             JsonNode result =
                     script.json(
                             "bench",
+                            "--yes",
                             what,
                             "--callers",
                             "2",

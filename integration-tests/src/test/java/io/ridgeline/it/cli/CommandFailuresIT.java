@@ -51,6 +51,7 @@ class CommandFailuresIT {
                     entry("TEXT", "text"),
                     entry("NAME", "ann"),
                     entry("NODE", "n1"),
+                    entry("USER", "ann"),
                     entry("VERSION", "1"),
                     entry("ID", "1"),
                     entry("UUID", new UUID(1, 2).toString()),
@@ -67,7 +68,7 @@ class CommandFailuresIT {
     /// The further arguments without which a command would not turn to a node, or would not end.
     private static final Map<String, String> MORE =
             Map.ofEntries(
-                    entry("bench", "append --seconds 0.01 --warm-up 0"),
+                    entry("bench", "append --seconds 0.01 --warm-up 0 --yes"),
                     entry("diagnostics", "--output {}/diagnostics.zip"),
                     entry("group consume", "--count 0"),
                     entry("group create", "--stream silent"),
@@ -149,7 +150,7 @@ class CommandFailuresIT {
         if (MORE.containsKey(words)) {
             line.addAll(List.of(MORE.get(words).split(" ", -1)));
         }
-        if (command.findOption("--dry-run") != null && !words.equals("import")) {
+        if (command.findOption("--dry-run") != null && !Set.of("import", "bench").contains(words)) {
             line.add("--dry-run");
         }
         if (command.findOption("--server") != null) {

@@ -11,8 +11,11 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -29,7 +32,7 @@ class ImportIT {
     @BeforeAll
     static void start() {
         folder = TestEnvironment.folder(ImportIT.class, "node");
-        node = Node.on(folder.resolve("data")).start();
+        node = Node.on(folder.resolve("data")).with("ridgeline.buckets", "4").start();
         cli = Cli.inThisJvm(folder, node.port());
     }
 
@@ -60,6 +63,53 @@ class ImportIT {
             List<JsonNode> events = cli.lines("read", "--stream", "twice-" + stream);
             assertThat(events).hasSize(stream < 1 ? 358 : 357);
             assertThat(events).extracting(event -> event.get("data").get("n").asInt()).isSorted();
+        }
+    }
+
+    @Test
+    void theOrderBetweenStreamsAndBucketsIsKeptWithFewSyncs() throws IOException {
+        StringBuilder lines = new StringBuilder();
+        for (int i = 0; i < 5_000; i++) {
+            lines.append(
+                    "{\"stream\":\"mixed-%d\",\"type\":\"T\",\"data\":%d}%n".formatted(i % 97, i));
+        }
+        double syncs = node.metric("ridgeline_sync_seconds_count");
+
+        cli.json("import", Files.writeString(folder.resolve("mixed.jsonl"), lines).toString());
+
+        assertThat(cli.lines("read", "--all"))
+                .filteredOn(event -> event.get("stream").asText().startsWith("mixed-"))
+                .extracting(event -> event.get("data").asInt())
+                .hasSize(5_000)
+                .isSorted();
+        assertThat(node.metric("ridgeline_sync_seconds_count") - syncs).isLessThan(1_000);
+    }
+
+    /// Their calls compete for the same buckets.
+    @Test
+    void concurrentImportsKeepTheirOrderAndStopAtARefusedEvent() {
+        List<String> names = List.of("left-", "right-", "middle-");
+        List<CompletableFuture<Outcome>> running = new ArrayList<>();
+        for (String name : names) {
+            StringBuilder lines = new StringBuilder();
+            for (int i = 0; i < 3_000; i++) {
+                lines.append(
+                        "{\"stream\":\"%s%d\",\"type\":\"%s\",\"data\":%d}%n"
+                                .formatted(name, i % 97, i == 2_500 ? "" : "T", i));
+            }
+            running.add(
+                    CompletableFuture.supplyAsync(
+                            () -> cli.command("import", "-").reading(lines.toString()).run(),
+                            Thread::startVirtualThread));
+        }
+
+        assertThat(running)
+                .allSatisfy(each -> assertThat(each.join().err()).contains("line 2501: "));
+        for (String name : names) {
+            assertThat(cli.lines("read", "--all"))
+                    .filteredOn(event -> event.get("stream").asText().startsWith(name))
+                    .extracting(event -> event.get("data").asInt())
+                    .isEqualTo(IntStream.range(0, 2_500).boxed().toList());
         }
     }
 

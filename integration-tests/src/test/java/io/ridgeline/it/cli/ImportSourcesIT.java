@@ -85,14 +85,15 @@ class ImportSourcesIT {
             source.truncate("short", 1);
             source.truncate("deleted", Long.MAX_VALUE);
             source.tombstone("buried");
-            importTwice(301, "import", "--from", "kurrentdb", source.url());
+            // The metadata of two streams counts, too.
+            importTwice(303, "import", "--from", "kurrentdb", source.url());
 
             ids.add(source.append("order", "Paid", "300"));
             assertThat(
                             cli.json("import", "--from", "kurrentdb", source.url())
                                     .get("duplicates")
                                     .asInt())
-                    .isEqualTo(301);
+                    .isEqualTo(303);
             assertThat(events("order")).extracting(RecordedEvent::id).isEqualTo(ids);
             assertThat(events("order").getLast())
                     .extracting(
@@ -128,7 +129,7 @@ class ImportSourcesIT {
     }
 
     @Test
-    void aCompleteImportKeepsRevisionsMetadataAndTombstones() throws IOException {
+    void anImportKeepsRevisionsMetadataAndTombstones() throws IOException {
         try (FakeKurrentDb source = new FakeKurrentDb()) {
             Stream.of(
                             "whole-short",
@@ -144,8 +145,7 @@ class ImportSourcesIT {
             source.tombstone("whole-buried");
             for (int run = 0; run < 2; run++) {
                 JsonNode subscribers =
-                        cli.json("import", "--from", "kurrentdb", "--complete", source.url())
-                                .get("subscribers");
+                        cli.json("import", "--from", "kurrentdb", source.url()).get("subscribers");
                 assertThat(subscribers.get("categories").toString()).isEqualTo("{\"$ce-whole\":6}");
                 assertThat(subscribers.get("position").asLong())
                         .isGreaterThanOrEqualTo(events("whole-kept").getLast().ordinal());

@@ -36,15 +36,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 
-/// `AppendInOrder` and the pipelined import, on three nodes with three partitions. Each test begins
-/// with n1 as their coordinator.
+/// `AppendInOrder` and `import`, on three nodes with three partitions. Each test begins with n1 as
+/// their coordinator.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("ci")
 class OrderedImportIT {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
     private static final String SYNCS = "ridgeline_sync_seconds_count";
-    private static final String DISORDER = "the cluster order differs";
+    private static final String DISORDER = "IMPORT_REORDERED";
 
     private final Path folder = TestEnvironment.folder(OrderedImportIT.class, "cluster");
     private final Random random = TestEnvironment.random(OrderedImportIT.class);
@@ -202,14 +202,7 @@ class OrderedImportIT {
 
     private Outcome importFrom(FakeKurrentDb source) {
         return Cli.inThisJvm(folder, cluster.node(3).port())
-                .run(
-                        "import",
-                        "--from",
-                        "kurrentdb",
-                        "--pipelined",
-                        "--timeout",
-                        "1m",
-                        source.url());
+                .run("import", "--from", "kurrentdb", "--timeout", "1m", source.url());
     }
 
     @Test
@@ -225,7 +218,7 @@ class OrderedImportIT {
 
             assertThat(second.out())
                     .contains("300 new events, 1,200 already existed", "1,500 of 1,500");
-            assertThat(second.err()).doesNotContain(DISORDER);
+            assertThat(second.err()).doesNotContain("warning");
             assertThat(storedIds()).isEqualTo(ids);
 
             skipOnAllNodes(stored().get(700));
@@ -253,7 +246,7 @@ class OrderedImportIT {
     }
 
     @Test
-    void anImportReportsAnEventThatHasOvertakenAnother() throws IOException {
+    void anImportWarnsOfAnEventThatAnEarlierImportHasOvertaken() throws IOException {
         try (FakeKurrentDb source = new FakeKurrentDb();
                 FakeKurrentDb later = new FakeKurrentDb()) {
             source.append(prefix + "lost", "Happened", "1");
@@ -264,7 +257,7 @@ class OrderedImportIT {
                     source.append(prefix + "kept", "Happened", "2"));
             assertThat(importFrom(later).exit()).isZero();
 
-            assertThat(importFrom(source).err()).contains(DISORDER, "first at event 2");
+            assertThat(importFrom(source).err()).contains("warning", "event 1 ");
         }
     }
 
@@ -285,10 +278,13 @@ class OrderedImportIT {
 
             assertThat(running).isNotDone();
             Outcome outcome = running.join();
-            assertThat(outcome.exit()).as(outcome.err()).isZero();
-            assertThat(outcome.out())
-                    .contains("6,000 new events")
-                    .doesNotContain("already existed");
+            if (outcome.exit() == 0) {
+                assertThat(outcome.out())
+                        .contains("6,000 new events")
+                        .doesNotContain("already existed");
+            } else {
+                assertThat(outcome.err()).contains(DISORDER);
+            }
             List<RecordedEvent> events = stored();
             assertThat(events).hasSameSizeAs(ids);
             for (int stream = 0; stream < 20; stream++) {

@@ -2,7 +2,6 @@ package io.ridgeline.it.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.ridgeline.client.Erase;
 import io.ridgeline.client.EventData;
@@ -267,7 +266,7 @@ class CommandsIT {
     }
 
     @Test
-    void theBuilderSuppliesTheKeyAndAForgottenOneIsReported() {
+    void theBuilderSuppliesTheKeyAndAForgottenOneIsRefused() {
         var keyed = events.aggregates("", CommandsIT::apply).partitionKey(_ -> "tenant").build();
         keyed.execute("keyed", _ -> List.of(new Added("a")));
         keyed.clearCache();
@@ -278,14 +277,7 @@ class CommandsIT {
                                 keyed.load("keyed", "tenant").state(),
                                 keyed.load("keyed", "keyed").state()))
                 .containsExactly("a", "a", "");
-        try (ClientWarnings warnings = new ClientWarnings()) {
-            assertThat(events.aggregates("", CommandsIT::apply).build().load("keyed").version())
-                    .isEqualTo(-1);
-            await().atMost(PATIENCE)
-                    .until(() ->
-                            warnings.count(
-                                            "stream keyed was loaded without a partition key, and is empty, but it has events under the keys [tenant]")
-                                    > 0);
-        }
+        assertThatThrownBy(() -> events.aggregates("", CommandsIT::apply).build().load("keyed"))
+                .hasMessageContaining("exists only under the partition key 'tenant'");
     }
 }

@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -26,6 +27,10 @@ import org.jspecify.annotations.Nullable;
 /// The source declares `public class App implements Function<List<String>, String>`, with a
 /// constructor that takes a `RidgelineClient` and a `TypedClient`.
 final class CompiledApplication implements AutoCloseable {
+    /// Never collected: when a copy of Netty's native library is unloaded, it unregisters the
+    /// native methods of the tests' own Netty.
+    private static final List<ClassLoader> LOADERS = new CopyOnWriteArrayList<>();
+
     private static final String IMPORTS =
             Stream.of(
                             "com.fasterxml.jackson.annotation",
@@ -83,6 +88,7 @@ final class CompiledApplication implements AutoCloseable {
             urls.add(entry.toUri().toURL());
         }
         loader = new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
+        LOADERS.add(loader);
     }
 
     private static List<Path> jarsIn(Path folder) throws IOException {

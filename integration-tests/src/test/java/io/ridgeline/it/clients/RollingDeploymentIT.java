@@ -154,16 +154,17 @@ class RollingDeploymentIT {
 
     @Test
     @Tag("ci")
-    void aWrongSnapshotOfThePreviousClientIsNotUsed() throws ReflectiveOperationException {
+    void thePreviousClientRefusesANewerSchemaAndSharesSnapshots()
+            throws ReflectiveOperationException {
         CompiledApplication.Instance old =
                 release(FIRST, TestEnvironment.previousReleaseOrSkip()).start(node, 2);
         CompiledApplication.Instance current = changed.start(node, 2);
         CompiledApplication.Instance same = first.start(node, 2);
 
         current.call("mixed", "tea ");
-        old.call("mixed", "jam ");
+        assertThat(old.call("mixed", "jam ")).contains("refused", "the newer schema 2");
 
-        assertThat(current.call("mixed", "", "restart")).isEqualTo("tea jam ");
+        assertThat(current.call("mixed", "", "restart")).isEqualTo("tea ");
         assertThat(run("clients", old, same)).containsOnly(0);
     }
 

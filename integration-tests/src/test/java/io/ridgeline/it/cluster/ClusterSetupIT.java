@@ -225,8 +225,8 @@ class ClusterSetupIT {
         assertThat(added.get("nodes")).hasToString("[\"n1\",\"n2\"]");
         assertThat(added.get("pendingNodes")).hasToString("[\"n3\"]");
         String first = added.get("token").asText();
-        String second = command("user", "rotate", "shop").out().strip();
-        assertThat(command("user", "remove", "leaver").err())
+        String second = command("user", "rotate", "shop", "--yes").out().strip();
+        assertThat(command("user", "remove", "leaver", "--yes").err())
                 .contains("Removed user leaver on n1, n2", "No answer from n3");
         // The third node must learn the changes from the disk of the second.
         kill(1);
@@ -275,7 +275,7 @@ class ClusterSetupIT {
                                                         .endsWith("node n2 in: stray")));
         assertThat(accepts(2, token)).isTrue();
 
-        command("user", "remove", "stray");
+        command("user", "remove", "stray", "--yes");
 
         Awaitility.await().atMost(PATIENCE).until(() -> !accepts(2, token));
         Awaitility.await()

@@ -331,7 +331,8 @@ class OperationsIT {
                                     "%d:0:%d"
                                             .formatted(hidden.getPartition(), hidden.getSequence()),
                                     "--reason",
-                                    "consumers fail");
+                                    "consumers fail",
+                                    "--yes");
             assertThat(skipped.get("sequence").asLong()).isEqualTo(hidden.getSequence());
             cluster.nodes().forEach(node -> shows(node, after));
 
@@ -428,7 +429,9 @@ class OperationsIT {
 
             assertThat(cli(1).error(1, "partition", "transfer", "0", "--to", "n7").toString())
                     .contains("INVALID_REQUEST", "choose one of n1, n2, n3");
-            assertThat(cli(1).error(1, "event", "skip", "0:4:0", "--reason", "r").toString())
+            assertThat(
+                            cli(1).error(1, "event", "skip", "0:4:0", "--reason", "r", "--yes")
+                                    .toString())
                     .contains("HISTORY_MISMATCH", "is in history 0");
             assertThat(cli(1).error(1, "partition", "drain", "0", "--node", "n7").toString())
                     .contains("choose one of [n1, n2, n3]");

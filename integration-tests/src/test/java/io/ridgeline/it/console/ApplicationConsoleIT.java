@@ -72,6 +72,9 @@ class ApplicationConsoleIT {
         node =
                 Node.on(FOLDER.resolve("data"))
                         .with("ridgeline.auth.users", users.toString())
+                        // The console must also show events that were stored although they do not
+                        // match.
+                        .with("ridgeline.schema.validation", "warn")
                         .start();
         client =
                 RidgelineClient.builder()

@@ -571,7 +571,7 @@ class ErasureIT {
     @Test
     void aStreamThatIsOnlyNamedLikeSnapshotsOrLikeAnAggregateErasesNoSnapshot() {
         client.append("shop/7").partitionKey("shop").event(marked("x")).send();
-        client.append("shop/7").event(marked("x")).send();
+        client.append("shop/7").partitionKey("shop/7").event(marked("x")).send();
         client.append("shop-snapshots/7")
                 .event(marked("x"))
                 .event(marked("x").withTag("axon-sequence", "0"))
@@ -713,6 +713,7 @@ class ErasureIT {
                     survivor.run(
                             "partition",
                             "rejoin",
+                            "--yes",
                             "--all",
                             "--node",
                             "n1",

@@ -19,15 +19,11 @@ import java.util.List;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
 
 /// Runs the three containers of `deploy/compose.yaml`.
 @Tag("ci")
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ContainerIT {
     private static final String PROJECT = "ridgeline-it";
     private static final Duration PATIENCE = Duration.ofMinutes(2);
@@ -109,6 +105,9 @@ class ContainerIT {
     @Test
     void oneNodeIsKilledAndOneIsReplacedByANewerImage() {
         append("n1", "Founded");
+        assertThat(podman.run("logs", container("n1"))).contains("gRPC with TLS");
+        assertThat(podman.run("exec", container("n1"), "stat", "-c", "%a", "/data"))
+                .isEqualTo("700");
 
         podman.run("kill", container("n2"));
         append("n1", "WithoutSecond");
@@ -149,27 +148,6 @@ class ContainerIT {
                                             + " {{.EffectiveCaps}} {{.State.OOMKilled}}",
                                     container))
                     .isEqualTo((512 << 20) + " true [] false");
-        }
-    }
-
-    @Test
-    @Order(Integer.MAX_VALUE)
-    @Tag("long")
-    void theSecondFileAddsEncryption() throws IOException {
-        String text = Files.readString(TestEnvironment.root().resolve("deploy/compose.tls.yaml"));
-        Files.writeString(
-                folder.resolve("tls.yaml"), text.replace("image: ridgeline", "image: " + image));
-        compose("down", "--timeout", "0");
-        try {
-            compose("-f", "compose.yaml", "-f", "tls.yaml", "up", "-d", "certificate");
-            podman.run("wait", container("certificate"));
-            compose("-f", "compose.yaml", "-f", "tls.yaml", "up", "-d");
-
-            append("n1", "Encrypted");
-            assertThat(podman.run("logs", container("n1"))).contains("gRPC with TLS");
-            podman.run("healthcheck", "run", container("n1"));
-        } finally {
-            compose("-f", "compose.yaml", "-f", "tls.yaml", "down", "--timeout", "0");
         }
     }
 

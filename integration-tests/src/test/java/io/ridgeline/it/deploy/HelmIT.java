@@ -69,13 +69,21 @@ class HelmIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"kubernetes, ''", "kubernetes-tls, --set tls.secret=ridgeline-tls"})
+    @CsvSource({
+        "kubernetes, ''",
+        "kubernetes-mesh, --set tls.mesh=true --set tls.secret=ridgeline-tls"
+    })
     void theChartCreatesTheSameResourcesAsKustomize(String base, String options)
             throws IOException {
         TestEnvironment.assumeInstalled("kubectl");
         Map<String, JsonNode> expected = resources("kubectl kustomize " + DEPLOY.resolve(base));
 
-        Map<String, JsonNode> rendered = render("--set image.tag=latest " + options);
+        // Each release has a policy of its own, which is limited to its namespace and outlives it.
+        Map<String, JsonNode> rendered =
+                render(
+                        "--set image.tag=latest "
+                                + options
+                                + " | sed -e 's/-majority.default/-majority/' -e '/namespaceSelector/,+2d' -e '/resource-policy/d'");
 
         assertThat(rendered.keySet()).isEqualTo(expected.keySet());
         expected.forEach((name, resource) ->
@@ -142,6 +150,45 @@ class HelmIT {
     }
 
     @Test
+    void aCopyInAnotherChartKeepsClearOfThatChartsResources() throws IOException {
+        output(shell("helm create shop; cp -R chart/. shop/charts/ridgeline"));
+
+        Map<String, JsonNode> all =
+                resources("helm template shop shop --set ridgeline.enabled=true");
+
+        assertThat(at(all, "Service shop", "/spec/ports/0/name").asText()).isEqualTo("http");
+        assertThat(fields(at(all, "Service shop-ridgeline", "/spec/selector")))
+                .isEqualTo(Map.of("/app.kubernetes.io/name", "\"shop-ridgeline\""));
+        assertThat(resources("helm template shop shop --set ridgeline.fullnameOverride=events"))
+                .containsKey("StatefulSet events");
+    }
+
+    @Test
+    void aMeshNeedsNoCertificate() throws IOException {
+        assertThat(at(render("--set tls.mesh=true"), "StatefulSet ridgeline", "").toString())
+                .contains("RIDGELINE_TLS_MESH")
+                .doesNotContain("ridgeline-tls", "HTTPS");
+    }
+
+    @Test
+    void byDefaultNodesHaveTheirOwnMachinesAndABackupEndsBeforeTheNext() throws IOException {
+        assertThat(
+                        at(
+                                        render(""),
+                                        "StatefulSet ridgeline",
+                                        "/spec/template/spec/affinity/podAntiAffinity/requiredDuringSchedulingIgnoredDuringExecution/0/topologyKey")
+                                .asText())
+                .isEqualTo("kubernetes.io/hostname");
+        assertThat(
+                        at(
+                                        render("-f production.yaml"),
+                                        "CronJob ridgeline-backup",
+                                        "/spec/jobTemplate/spec/activeDeadlineSeconds")
+                                .asLong())
+                .isBetween(1L, Duration.ofDays(1).toSeconds() - 1);
+    }
+
+    @Test
     void theAlertRulesAreThoseForPrometheus() throws IOException {
         assertThat(at(render("-f production.yaml"), "PrometheusRule ridgeline", "/spec"))
                 .isEqualTo(YAML.readTree(DEPLOY.resolve("prometheus/alerts.yml").toFile()));
@@ -170,9 +217,10 @@ class HelmIT {
     void theScheduledBackupIsFullOnlyOnItsWeekday() throws IOException {
         JsonNode job =
                 at(
-                        render("-f production.yaml"),
+                        render("-f production.yaml --set backup.unencrypted=true"),
                         "CronJob ridgeline-backup",
                         "/spec/jobTemplate/spec/template/spec/containers/0");
+        assertThat(job.at("/args/0").asText()).contains("--unencrypted");
         try (Node node = Node.on(folder.resolve("data")).start()) {
             Cli cli = Cli.inThisJvm(folder, node.port());
             for (int weekday : new int[] {5, 6, 7}) {

@@ -9,7 +9,8 @@ import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.SecurityContext;
 import io.fabric8.kubernetes.api.model.VolumeMount;
 import io.restassured.RestAssured;
-import io.ridgeline.it.process.Cli;
+import io.ridgeline.it.process.CodeBlock;
+import io.ridgeline.it.process.Command;
 import io.ridgeline.it.process.KubernetesManifests;
 import io.ridgeline.it.process.Outcome;
 import io.ridgeline.it.process.Podman;
@@ -20,7 +21,6 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
 import org.awaitility.Awaitility;
@@ -74,8 +74,8 @@ class KubernetesIT {
     }
 
     @Test
-    void theVariantWithEncryptionProbesWithItAndKeepsAllSettings() {
-        KubernetesManifests encrypted = KubernetesManifests.render(folder, "kubernetes-tls");
+    void theVariantForAMeshKeepsTheCertificateAndAllSettings() {
+        KubernetesManifests encrypted = KubernetesManifests.render(folder, "kubernetes-mesh");
         Container container = encrypted.container();
 
         assertThat(
@@ -88,6 +88,7 @@ class KubernetesIT {
                                 && probe.getHttpGet().getPath().startsWith("/q/health/"));
         assertThat(encrypted.environment(0))
                 .containsAllEntriesOf(manifests.environment(0))
+                .containsEntry("RIDGELINE_TLS_MESH", "true")
                 .containsEntry("RIDGELINE_TLS_CERTIFICATE", "/etc/ridgeline-tls/tls.crt");
         assertThat(container.getVolumeMounts())
                 .anyMatch(mount -> mount.getMountPath().equals("/etc/ridgeline-tls"));
@@ -157,7 +158,7 @@ class KubernetesIT {
             Path volume =
                     switch (mount.getName()) {
                         case "data" -> volume(pod, "rwxrwxr-x");
-                        case "secrets" -> folder.resolve("secrets");
+                        case "secrets", "tls" -> folder.resolve("ridgeline-secrets");
                         default -> throw new AssertionError("unknown volume " + mount);
                     };
             line.add("--volume=" + volume + ":" + mount.getMountPath());
@@ -188,15 +189,26 @@ class KubernetesIT {
         Files.setAttribute(path, "unix:gid", (int) group);
     }
 
-    /// Creates the files of the Secret that `docs/operating/kubernetes.md` describes.
+    /// Creates the files of the Secrets that `docs/operating/kubernetes.md` describes.
     private void createSecret() throws IOException {
-        Path secrets = volume("secrets", "rwxr-xr-x");
-        Path key = secrets.resolve("cluster.key");
-        Files.writeString(key, Base64.getEncoder().encodeToString(new byte[32]));
-        setGroup(key, "r--r-----");
-        Path users = secrets.resolve("users.properties");
-        token = Cli.addUser(folder, users, "admin", "--role", "admin");
-        setGroup(users, "r--r-----");
+        Path manual = TestEnvironment.root().resolve("docs/operating/kubernetes.md");
+        Outcome created =
+                Command.bash(
+                                folder,
+                                "kubectl() { :; }\n"
+                                        + CodeBlock.of(manual, "sh secrets")
+                                        + "\n"
+                                        + CodeBlock.of(manual, "sh certificate"))
+                        .with("HOME", folder.toString())
+                        .with("PATH", TestEnvironment.root() + ":" + System.getenv("PATH"))
+                        .run();
+        assertThat(created.exit()).as("%s", created).isZero();
+        Path secrets = volume("ridgeline-secrets", "rwxr-xr-x");
+        token = Files.readString(secrets.resolve("admin.token")).strip();
+        for (String file :
+                List.of("cluster.key", "users.properties", "tls.crt", "tls.key", "ca.crt")) {
+            setGroup(secrets.resolve(file), "r--r-----");
+        }
     }
 
     private void awaitProbes(Podman podman, int index) {
@@ -216,11 +228,13 @@ class KubernetesIT {
                             .findFirst()
                             .orElseThrow()
                             .getContainerPort();
-            String url = "http://" + address + ":" + port + probe.getHttpGet().getPath();
+            String url = "https://" + address + ":" + port + probe.getHttpGet().getPath();
             Awaitility.await(url + " of " + pod)
                     .atMost(PATIENCE)
                     .ignoreExceptions()
-                    .until(() -> RestAssured.get(url).statusCode() == 200);
+                    .until(() ->
+                            RestAssured.given().relaxedHTTPSValidation().get(url).statusCode()
+                                    == 200);
         }
     }
 

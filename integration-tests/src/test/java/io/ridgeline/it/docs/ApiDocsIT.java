@@ -89,7 +89,7 @@ class ApiDocsIT {
         assertHas(answer, Outcome.parse(expected), "");
     }
 
-    /// {@return the first answer of a call}
+    /// {@return the first answer of a call, after the checkpoint with which an ordered read begins}
     private static JsonNode call(MethodDescriptor method, String request)
             throws InvalidProtocolBufferException {
         DynamicMessage.Builder message = DynamicMessage.newBuilder(method.getInputType());
@@ -114,6 +114,9 @@ class ApiDocsIT {
                 ClientCalls.blockingServerStreamingCall(call, message.build());
         assertThat(answers.hasNext()).as("an answer to %s", method.getName()).isTrue();
         DynamicMessage first = answers.next();
+        if (method.getName().equals("ReadAll")) {
+            first = answers.next();
+        }
         try {
             call.cancel("the first answer is enough", null);
         } catch (StatusRuntimeException e) {

@@ -97,7 +97,7 @@ class ArchiveIT {
     }
 
     @Test
-    void theChartHasTheAlertRulesThatItLinksTo() {
+    void theChartHasTheAlertRules() {
         assertThat(release.resolve("deploy/helm/ridgeline/alerts.yml"))
                 .hasSameTextualContentAs(release.resolve("deploy/prometheus/alerts.yml"));
     }

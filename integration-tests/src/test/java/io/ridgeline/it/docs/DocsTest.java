@@ -26,9 +26,18 @@ class DocsTest {
     private static final Path ROOT = TestEnvironment.root();
     private static final Path ARCHIVE_README = ROOT.resolve("dist/src/main/release/README.md");
 
-    /// Folders that builds, nodes and tools create. Those that begin with a slash are at the root.
+    /// Folders that builds, nodes and tools create, and the record of the last release. Those that
+    /// begin with a slash are at the root.
     private static final Set<String> IGNORED =
-            Set.of("target", "node_modules", "/.git", "/.idea", "/data", "/cluster", "/providers");
+            Set.of(
+                    "target",
+                    "node_modules",
+                    "/.git",
+                    "/.idea",
+                    "/data",
+                    "/cluster",
+                    "/providers",
+                    "/compatibility/programs");
 
     private static final Pattern CODE_BLOCK = Pattern.compile("(?ms)^ *```.*?^ *```");
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)");

@@ -62,7 +62,7 @@ record CliDriver(List<String> connection) implements Driver {
                 "read",
                 "--all",
                 switch (option) {
-                    case NONE -> "--ordered";
+                    case NONE -> "--limit=" + Long.MAX_VALUE;
                     case PREFIX ->
                             throw new UnsupportedOperationException("the table must give a reason");
                     case TIME -> "--from-time=" + value;

@@ -1,5 +1,6 @@
 package io.ridgeline.it.fronts;
 
+import io.ridgeline.it.process.Node;
 import java.util.List;
 import java.util.UUID;
 
@@ -13,6 +14,17 @@ interface Driver extends AutoCloseable {
         CLI,
         HTTP,
         KURRENTDB
+    }
+
+    /// {@return a driver for a node without logins}
+    static Driver of(Kind kind, Node node) {
+        return switch (kind) {
+            case GRPC -> new GrpcDriver(node.channel());
+            case JAVA -> JavaDriver.connect(node.port(), "");
+            case CLI -> new CliDriver(List.of("--server=localhost:" + node.port()));
+            case HTTP -> new HttpDriver(node.managementPort(), "");
+            case KURRENTDB -> new KurrentDbDriver(node.channel());
+        };
     }
 
     /// An error, by the name of its `ErrorCode`. Input that a client refuses by itself is an

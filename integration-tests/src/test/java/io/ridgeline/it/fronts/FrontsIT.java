@@ -142,7 +142,8 @@ class FrontsIT {
     Stream<DynamicNode> prefixes() {
         return run(
                 prefix("a prefix", "[A, B]", s -> s + "-"),
-                prefix("a star is a character", "[B]", s -> s + "-*"),
+                prefix("a final star stands for anything", "[A, B]", s -> s + "-*"),
+                prefix("a star before it is a character", "[B]", s -> s + "-**"),
                 prefix("a dot is a character", "[]", s -> s + "."),
                 prefix("an empty prefix", "[A, B]", _ -> "")
                         .but(
@@ -156,9 +157,8 @@ class FrontsIT {
                                 "its users expect events there, so it names the alternative",
                                 KURRENTDB),
                 listing("a list", 2, s -> s + "-"),
-                listing("a list with a star that names have", 1, s -> s + "-*"),
-                listing("a list with a star that no name has", 0, s -> s + "*")
-                        .but(2, "people write a star after a prefix", CLI));
+                listing("a list with a final star", 2, s -> s + "-*"),
+                listing("a list with a star before it", 1, s -> s + "-**"));
     }
 
     private Row prefix(String name, String answer, UnaryOperator<String> prefix) {

@@ -112,7 +112,7 @@ record GrpcDriver(Channel channel) implements Driver {
 
     @Override
     public List<Seen> readAll(Option option, String value) {
-        ReadAllRequest.Builder request = ReadAllRequest.newBuilder().setOrdered(true);
+        ReadAllRequest.Builder request = ReadAllRequest.newBuilder();
         switch (option) {
             case NONE -> {}
             case PREFIX -> request.getFilterBuilder().addStreamPrefixes(value);

@@ -68,7 +68,7 @@ record JavaDriver(RidgelineClient client) implements Driver {
 
     @Override
     public List<Seen> readAll(Option option, String value) {
-        Read read = client.read(Source.all()).ordered();
+        Read read = client.read(Source.all());
         return seen(() ->
                 switch (option) {
                     case NONE -> read;

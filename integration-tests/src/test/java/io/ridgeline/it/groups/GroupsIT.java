@@ -13,6 +13,7 @@ import io.ridgeline.api.v1.ConsumeRequest;
 import io.ridgeline.api.v1.ConsumeResponse;
 import io.ridgeline.api.v1.ConsumerGroupsGrpc;
 import io.ridgeline.client.Appender;
+import io.ridgeline.client.Erase;
 import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.Group;
 import io.ridgeline.client.GroupHandler;
@@ -170,7 +171,7 @@ class GroupsIT {
                 ErrorCode.TIMEOUT,
                 "has not handled the write",
                 () -> client.group("absent").await(rare, Duration.ofMillis(100)));
-        client.trim("absent-2").keepLast(0).send();
+        client.erasures().erase(Erase.stream("absent-2"));
         client.group("absent").await(rare, PATIENCE);
     }
 
@@ -271,7 +272,7 @@ class GroupsIT {
     void aKeyOrAStreamCanBeTheSource() {
         client.append("source-a").partitionKey("source").event("Happened", "{}").send();
         client.append("source-ab").partitionKey("source").event("Happened", "{}").send();
-        append("source-a");
+        client.append("source-a").partitionKey("source-a").event("Happened", "{}").send();
         try (GroupMember _ = record(client.group("of-key").source(Source.key("source")))) {
             awaitAll("of-key");
         }

@@ -28,8 +28,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// when the second is removed. `EventScanTest` does the same for the pages of a merge.
 class RemovalsIT {
     enum Removal {
-        TRIM,
-        TOMBSTONE,
+        FORCED_TRIM,
+        FORCED_TOMBSTONE,
         SKIP,
         ERASURE
     }
@@ -130,8 +130,8 @@ class RemovalsIT {
         String stream = name + "-removed";
         awaitLag(lag);
         switch (removal) {
-            case TRIM -> client.trim(stream).upTo(0).send();
-            case TOMBSTONE -> client.trim(stream).tombstone().send();
+            case FORCED_TRIM -> client.trim(stream).upTo(0).force().send();
+            case FORCED_TOMBSTONE -> client.trim(stream).tombstone().force().send();
             case SKIP ->
                     client.operations()
                             .skip(
@@ -140,6 +140,7 @@ class RemovalsIT {
             case ERASURE -> client.erasures().erase(Erase.stream(stream));
         }
         awaitLag(lag - 1);
+        client.groups().acceptGap(name);
     }
 
     private void awaitLag(long events) {

@@ -58,39 +58,18 @@ class HttpConventionsIT {
     }
 
     @Test
-    void anErasureThatFindsNothingGetsAWarning() {
-        http.append("/streams/person-1", "{'type':'A'}");
-
+    void anErasureThatFindsNothingFailsOrForATagGetsAWarning() {
         for (String dryRun : List.of("true", "false")) {
-            for (String stream : List.of("preson-1", "person-1")) {
-                var response =
-                        http.with("{'stream':'%s','dryRun':%s}".formatted(stream, dryRun))
-                                .post("/erasures");
-                assertThat(response.statusCode()).isEqualTo(200);
-                assertThat(String.valueOf(response.header("Warning")).contains("nothing matches"))
-                        .isEqualTo(stream.equals("preson-1"));
-            }
-        }
-    }
-
-    @Test
-    void aPrefixThatEndsWithAStarIsLiteralAndGetsAWarning() {
-        http.append("/streams/star-1", "{'type':'A'}");
-        assertThat(http.types("/events?prefix=star-*")).isEmpty();
-
-        for (String prefix : List.of("star-*", "star-")) {
-            String filter = "{'filter':{'prefixes':['" + prefix + "']}}";
+            problem(
+                    http.with("{'stream':'preson-1','dryRun':%s}".formatted(dryRun))
+                            .post("/erasures"),
+                    404,
+                    "NOT_FOUND");
             assertThat(
-                            List.of(
-                                    http.given().get("/events?prefix=" + prefix),
-                                    http.given().get("/keys/star-1?prefix=" + prefix),
-                                    http.given().get("/streams?prefix=" + prefix),
-                                    http.with(filter).put("/groups/star" + prefix.length())))
-                    .allSatisfy(response -> {
-                        assertThat(response.statusCode()).isBetween(200, 201);
-                        assertThat(String.valueOf(response.header("Warning")).contains("wildcard"))
-                                .isEqualTo(prefix.endsWith("*"));
-                    });
+                            http.with("{'tag':{'mail':'nobody'},'dryRun':%s}".formatted(dryRun))
+                                    .post("/erasures")
+                                    .header("Warning"))
+                    .contains("nothing has this tag");
         }
     }
 
@@ -101,10 +80,10 @@ class HttpConventionsIT {
         for (String query : List.of("", "?keepLast=0", "?upToVersion=0", "?expect=any")) {
             assertThat(
                             problem(
-                                    http.given().delete("/streams/customer-7" + query),
+                                    http.given().delete("/streams/customer-8" + query),
                                     404,
                                     "NOT_FOUND"))
-                    .contains("partition key 'customer-7'");
+                    .contains("partition key 'customer-8'");
         }
         for (int round = 0; round < 2; round++) {
             http.given().delete("/streams/customer-7?partitionKey=tenant").then().statusCode(204);

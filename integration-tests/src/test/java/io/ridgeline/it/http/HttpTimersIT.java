@@ -4,6 +4,7 @@ import static io.ridgeline.it.wire.Http.problem;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.restassured.response.Response;
 import io.ridgeline.it.process.Node;
 import io.ridgeline.it.process.TestEnvironment;
 import io.ridgeline.it.wire.Http;
@@ -11,6 +12,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
@@ -105,8 +108,19 @@ class HttpTimersIT {
 
         http.with(withId).put(url).then().statusCode(204);
         http.with(IN_A_DAY).header(KEY, "set").put(url).then().statusCode(204);
+        String due = "{'type':'Due','dueAt':'%d-01-01T00:00:00Z'}";
+        for (String other :
+                List.of(
+                        "{'type':'Other','delaySeconds':86400}",
+                        "{'type':'Due','delaySeconds':86401}",
+                        due.formatted(2090))) {
+            problem(http.with(other).header(KEY, "set").put(url), 422, "EVENT_ID_CONFLICT");
+        }
+        String dated = "/streams/dated/timers/t";
+        http.with(due.formatted(2090)).header(KEY, "set").put(dated).then().statusCode(204);
+        http.with(due.formatted(2090)).header(KEY, "set").put(dated).then().statusCode(204);
         problem(
-                http.with("{'type':'Other','delaySeconds':86400}").header(KEY, "set").put(url),
+                http.with(due.formatted(2091)).header(KEY, "set").put(dated),
                 422,
                 "EVENT_ID_CONFLICT");
         assertThat(names("repeated")).isEmpty();
@@ -158,21 +172,67 @@ class HttpTimersIT {
     }
 
     @Test
+    void aRequestHasAsManyTimersAndBytesAsInGrpc() {
+        postTimers("many", 1_000, 250).then().statusCode(201);
+        postTimers("large", 4, 1_000_000).then().statusCode(201);
+        problem(postTimers("more", 1_001, 1), 413, "TOO_LARGE");
+        problem(postTimers("larger", 5, 1_000_000), 413, "TOO_LARGE");
+    }
+
+    @Test
+    void aRequestHasAsManyConditionsAsInGrpc() {
+        postConditions(1_000).then().statusCode(201);
+        problem(postConditions(1_001), 413, "TOO_LARGE");
+    }
+
+    private Response postConditions(int count) {
+        return http.with(
+                        IntStream.range(0, count)
+                                .mapToObj(i ->
+                                        "{'stream':'%0500d','partitionKey':'guarded','expect':'none'}"
+                                                .formatted(i))
+                                .collect(
+                                        Collectors.joining(
+                                                ",",
+                                                "{'events':[{'stream':'guarded','type':'T'}],'conditions':[",
+                                                "]}")))
+                .post("/transactions");
+    }
+
+    private Response postTimers(String stream, int count, int bytes) {
+        return http.with(
+                        IntStream.range(0, count)
+                                .mapToObj(i ->
+                                        "{'stream':'%s','name':'t%d','type':'Due','delaySeconds':900,'metadata':'%s'}"
+                                                .formatted(stream, i, "m".repeat(bytes)))
+                                .collect(Collectors.joining(",", "{'timers':[", "]}")))
+                .post("/transactions");
+    }
+
+    @Test
     void invalidRequestsNameTheirCause() {
         String url = "/streams/invalid/timers/t";
         Map.of(
-                        "", "type is missing",
-                        "{'type':'T'}", "exactly one of delaySeconds and dueAt",
+                        "",
+                        "type is missing",
+                        "{'type':'T'}",
+                        "exactly one of delaySeconds and dueAt",
                         "{'type':'T','delaySeconds':1,'dueAt':'2100-01-01T00:00:00Z'}",
-                                "exactly one of",
+                        "exactly one of",
                         "{'type':'T','delaySeconds':-1}",
-                                "delaySeconds: is not a number of seconds",
+                        "delaySeconds: is not a number of seconds",
                         "{'type':'T','delaySeconds':1e999999999}",
-                                "delaySeconds: is not a number of seconds",
-                        "{'type':'T','delaySeconds':999999999999}", "100 years",
-                        "{'type':'T','dueAt':'2100-01-01 10:00'}", "not a time with a zone",
-                        "{'type':'T','delaySeconds':1,'data':{}}", "data: is not a known field",
-                        "{'type':'T','delaySeconds':1,'id':'7'}", "id: is not a UUID")
+                        "delaySeconds: is not a number of seconds",
+                        "{'type':'T','delaySeconds':999999999999}",
+                        "100 years",
+                        "{'type':'T','dueAt':'2100-01-01 10:00'}",
+                        "not a time with a zone",
+                        "{'type':'T','dueAt':900}",
+                        "looks like a delay",
+                        "{'type':'T','delaySeconds':1,'data':{}}",
+                        "data: is not a known field",
+                        "{'type':'T','delaySeconds':1,'id':'7'}",
+                        "id: is not a UUID")
                 .forEach((body, cause) ->
                         assertThat(problem(http.with(body).put(url), 400, "INVALID_REQUEST"))
                                 .contains(cause));

@@ -733,7 +733,7 @@ class KurrentDbIT {
                 .extracting(RecordedEvent::getStreamId)
                 .containsExactly("keyed");
         assertThatThrownBy(() -> revisions("keyed"))
-                .hasCauseInstanceOf(StreamNotFoundException.class);
+                .hasMessageContaining("exists only under the partition key 'tenant'");
     }
 
     @Test

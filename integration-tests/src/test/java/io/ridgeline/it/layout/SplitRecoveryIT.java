@@ -156,6 +156,7 @@ class SplitRecoveryIT {
         cli.lines(
                 "partition",
                 "rejoin",
+                "--yes",
                 "0",
                 "2147483648",
                 "--node",
@@ -169,6 +170,7 @@ class SplitRecoveryIT {
         cli.lines(
                 "partition",
                 "rejoin",
+                "--yes",
                 "--all",
                 "--node",
                 node,

@@ -51,6 +51,13 @@ class StatedLimitsTest {
                             new TestedBy("MemoryIT", "requestsThatExpandBeyondTheHeapAreRefused")),
                     entry("stream id, partition key, type", SIZES),
                     entry("queries of one request", fullNode("queries")),
+                    entry(
+                            "conditions of one request",
+                            new TestedBy("HttpTimersIT", "aRequestHasAsManyConditionsAsInGrpc")),
+                    entry(
+                            "durations in commands",
+                            new TestedBy(
+                                    "ValueFormsTest", "aDurationBeyondItsLimitIsRefusedAndNotCut")),
                     entry("tags", SIZES),
                     entry("a filter that uses an index", fullNode("queries")),
                     entry(

@@ -43,7 +43,7 @@ class OperationsTest {
                     "schemas only admit or refuse appends; see SchemaIT",
                             "SchemaRegistry/RegisterSchema SchemaRegistry/SetCompatibility SchemaRegistry/ResumeSchemas",
                     "users only admit or refuse calls; see AccessMatrixIT",
-                            "Users/AddUser Users/RemoveUser Users/RotateToken",
+                            "Users/AddUser Users/RemoveUser Users/RotateToken ConsumerGroups/ChangeGroupAccess",
                     "it only decides when ordinary appends are submitted; see OrderedImportIT",
                             "EventStore/AppendInOrder",
                     "it changes only the figures that monitoring shows",

@@ -68,7 +68,8 @@ class PluginTemplateIT {
             assertThat(used.out().lines().toList().getLast()).contains("Started");
             assertThat(node.data())
                     .as("no events are on disk")
-                    .isDirectoryNotContaining("regex:.*(?<!storage-type|time-marks)");
+                    .isDirectoryNotContaining(
+                            "regex:.*(?<!storage-type|time-marks|folder-identity)");
         }
     }
 

@@ -86,6 +86,8 @@ public record KubernetesManifests(
                                     resources,
                                     "PodDisruptionBudget ridgeline",
                                     PodDisruptionBudget.class));
+            // The API server checks these, in MajorityIT.
+            resources.keySet().removeIf(name -> name.startsWith("ValidatingAdmissionPolicy"));
             if (!resources.isEmpty()) {
                 throw new AssertionError("unknown resources: " + resources.keySet());
             }

@@ -496,7 +496,8 @@ public final class Node implements AutoCloseable {
         /// Runs `storage repair` on the data of a stopped node.
         public Outcome repairStorage(String... more) {
             List<String> arguments = new ArrayList<>();
-            arguments.addAll(List.of("storage", "repair", "--json", "--data", data.toString()));
+            arguments.addAll(
+                    List.of("storage", "repair", "--yes", "--json", "--data", data.toString()));
             arguments.addAll(List.of(more));
             return Command.ridgeline(folder, arguments)
                     .with(environment)

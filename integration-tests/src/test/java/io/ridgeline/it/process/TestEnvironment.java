@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Assumptions;
 /// The files, directories and settings that the build provides to the tests.
 public final class TestEnvironment {
     /// The newest version of logs and of the protocol in this build.
-    public static final int NEWEST_LOG_VERSION = 8;
+    public static final int NEWEST_LOG_VERSION = 9;
 
     private TestEnvironment() {}
 

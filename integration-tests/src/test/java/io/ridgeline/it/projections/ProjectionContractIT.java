@@ -9,10 +9,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.zaxxer.hikari.HikariDataSource;
 import io.ridgeline.client.Erase;
 import io.ridgeline.client.ErrorCode;
+import io.ridgeline.client.GroupStatus;
 import io.ridgeline.client.ParkedSelection;
 import io.ridgeline.client.Position;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.projection.Fold;
+import io.ridgeline.client.projection.ProjectionException;
 import io.ridgeline.client.projection.ProjectionVersion;
 import io.ridgeline.client.projection.Projections;
 import io.ridgeline.client.projection.ReadModel;
@@ -171,7 +173,7 @@ class ProjectionContractIT {
                             model,
                             pool,
                             "TRUNCATE TABLE " + schema + ".ridgeline_ranges");
-                    isReplacedByAFold(accounts, instances, pool, byStream);
+                    isReplacedByAFold(accounts, instances, pool, schema, byStream);
                     leavesNoSettings(pool);
                 }
             }
@@ -235,7 +237,12 @@ class ProjectionContractIT {
     }
 
     private static void isReplacedByAFold(
-            Accounts accounts, List<ReadModel> old, DataSource pool, boolean byStream) {
+            Accounts accounts,
+            List<ReadModel> old,
+            DataSource pool,
+            String schema,
+            boolean byStream)
+            throws SQLException {
         Fold<Accounts.Balance> fold = accounts.startFold(pool, 2, byStream);
         assertThat(fold.get(accounts.stream("c")))
                 .contains(new Accounts.Balance(List.of(1, 2, 3, 3)));
@@ -246,6 +253,9 @@ class ProjectionContractIT {
         assertThat(accounts.rows(old.getFirst())).containsOnlyKeys("a", "b", "d");
 
         old.forEach(ReadModel::close);
+        if (!byStream) {
+            isNotRetiredWithDependants(accounts, pool, schema);
+        }
         until(() -> Projections.of(client).retire(accounts.name, 1, PATIENCE));
         assertThat(Projections.of(client).list())
                 .map(ProjectionVersion::version)
@@ -254,15 +264,47 @@ class ProjectionContractIT {
                         fold.query(
                                 "SELECT schema_name FROM information_schema.schemata",
                                 row -> row.getString(1).toLowerCase(Locale.ROOT)))
-                .filteredOn(schema -> schema.contains(accounts.name + "_v"))
+                .filteredOn(each -> each.contains(accounts.name + "_v"))
                 .singleElement()
                 .asString()
                 .endsWith("_v2");
 
         // A collation may take these names for equal.
         accounts.deposit("D", 7);
-        assertThat(fold.after(accounts.deposit("d ", 8)).get(accounts.stream("d")))
+        assertThat(
+                        fold.after(
+                                        accounts.deposits("d ", 8)
+                                                .partitionKey(accounts.stream("d "))
+                                                .send()
+                                                .position())
+                                .get(accounts.stream("d")))
                 .contains(new Accounts.Balance(List.of(1, 2)));
+    }
+
+    private static void isNotRetiredWithDependants(
+            Accounts accounts, DataSource pool, String schema) throws SQLException {
+        Accounts.execute(pool, "CREATE VIEW report AS SELECT id FROM " + schema + ".accounts");
+        Accounts.execute(pool, "CREATE TABLE remarks AS SELECT id FROM " + schema + ".accounts");
+        Accounts.execute(
+                pool,
+                "ALTER TABLE remarks ADD CONSTRAINT of_account FOREIGN KEY (id) REFERENCES %s.accounts (id)"
+                        .formatted(schema));
+        Projections projections = Projections.of(client);
+        until(() -> assertThat(projections.get(accounts.name, 1).isRunning()).isFalse());
+
+        assertThatThrownBy(() -> projections.retire(accounts.name, 1, PATIENCE))
+                .isInstanceOfSatisfying(
+                        ProjectionException.class,
+                        e -> assertThat(e.code()).isEqualTo(ErrorCode.COMMAND_REFUSED))
+                .hasMessageContainingAll(schema, ".report", "of_account");
+
+        assertThat(projections.get(accounts.name, 1).group().state())
+                .isNotEqualTo(GroupStatus.State.PAUSED);
+        Accounts.execute(pool, "SELECT * FROM report");
+        assertThatThrownBy(() -> Accounts.execute(pool, "INSERT INTO remarks VALUES ('unknown')"))
+                .isInstanceOf(SQLException.class);
+        Accounts.execute(pool, "DROP VIEW report");
+        Accounts.execute(pool, "DROP TABLE remarks");
     }
 
     /// Each connection of the pool must find the application's tables, and none of a version.

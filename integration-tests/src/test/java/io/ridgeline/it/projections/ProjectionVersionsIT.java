@@ -30,11 +30,13 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -349,6 +351,8 @@ class ProjectionVersionsIT {
                 ErrorCode.GROUP_BLOCKED,
                 "is neither running nor retired",
                 () -> Projections.of(client).awaitErasures(PATIENCE));
+        assertThat(cli().run("erase", "--stream", accounts.stream("a"), "--yes", "--wait").err())
+                .contains("is neither running nor retired");
     }
 
     @Test
@@ -462,14 +466,35 @@ class ProjectionVersionsIT {
     }
 
     @Test
-    void aTrimDuringARebuildStopsIt() {
+    void aRebuildGetsTheEventsThatAreTrimmedMeanwhile() {
         accounts.deposit("a", 2);
         accounts.deposit("b", 3, 4);
         CompletableFuture<Boolean> gate = new CompletableFuture<>();
         ReadModel model = startSlowly(1, false, gate);
 
         client.trim(accounts.stream("b")).upTo(0).send();
-        assertThat(client.range(accounts.stream("b"), "").firstVersion()).isOne();
+        gate.complete(true);
+
+        model.awaitReady(PATIENCE);
+        assertThat(accounts.rows(model)).isEqualTo(Map.of("a", "2,", "b", "3,4,"));
+    }
+
+    @Test
+    void aForcedTrimDuringARebuildStopsIt() {
+        accounts.deposit("a", 2);
+        accounts.deposit("b", 3, 4);
+        CompletableFuture<Boolean> gate = new CompletableFuture<>();
+        ReadModel model = startSlowly(1, false, gate);
+
+        client.trim(accounts.stream("b")).upTo(0).force().send();
+        // The lag falls once the event is freed.
+        Awaitility.await()
+                .atMost(PATIENCE)
+                .until(() ->
+                        client.groups().list().stream()
+                                .anyMatch(group ->
+                                        group.gap().contains(accounts.stream("b"))
+                                                && group.lagEvents().equals(OptionalLong.of(2))));
         gate.complete(true);
 
         assertFails(

@@ -337,7 +337,13 @@ class OrderIT {
                 .atMost(PATIENCE)
                 .until(() ->
                         node.metric("ridgeline_health_findings", "code=\"ORDER_STALLED\"") > 0);
-        assertThat(events(() -> node.events().readAll(ReadAllRequest.getDefaultInstance())))
+        assertThat(
+                        events(() ->
+                                node.events()
+                                        .readAll(
+                                                ReadAllRequest.newBuilder()
+                                                        .setConsistency(Consistency.LOCAL)
+                                                        .build())))
                 .extracting(RecordedEvent::getOrdinal)
                 .isEqualTo(chain);
 

@@ -170,7 +170,7 @@ class SubscriptionIT {
                 }
             }
             default -> {
-                AllSource.Builder source = request.getAllBuilder();
+                AllSource.Builder source = request.getAllBuilder().setOrdered(false);
                 if (atTheEnd) {
                     source.setEnd(SubscribeRequest.End.getDefaultInstance());
                 } else if (!fromTheStart) {

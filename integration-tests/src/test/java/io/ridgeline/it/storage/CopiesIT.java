@@ -92,7 +92,15 @@ class CopiesIT {
     @BeforeAll
     void restore() throws IOException {
         Files.writeString(folder.resolve("token"), admin);
-        source.users().add(UserInfo.newBuilder().setName("ann").addRoles("reader").build(), ann);
+        source.users()
+                .add(
+                        UserInfo.newBuilder()
+                                .setName("ann")
+                                .addRoles("reader")
+                                .addStreams("customer*")
+                                .addStreams("**")
+                                .build(),
+                        ann);
         source.users()
                 .add(
                         UserInfo.newBuilder().setName("gone").addRoles("reader").build(),
@@ -177,6 +185,8 @@ class CopiesIT {
         assertThat(restored).contains("left out 1 user of backup 2");
         good(targetNode, "restore", backups, position, "--users");
         assertThat(target.users().list()).map(UserInfo::getName).containsExactly("ann", "root");
+        assertThat(target.users().list().getFirst().getStreamsList())
+                .containsExactlyInAnyOrder("customer", "*");
         try (RidgelineClient reader = connect(targetNode, ann)) {
             assertThat(reader.range("customer", "").count()).isOne();
             assertThatThrownBy(() -> reader.users().definitions()).hasMessageContaining("admin");
@@ -199,13 +209,20 @@ class CopiesIT {
         Awaitility.await()
                 .atMost(PATIENCE)
                 .until(() -> source.erasures().preview(Erase.tag("person", "7")).events() == 0);
+        List.of("7", "8").forEach(person -> source.erasures().erase(Erase.tag("person", person)));
         source.append("visits")
                 .event(EventData.json("Seen", "\"LIVE\"").withTag("person", "7"))
                 .send();
-        good(sourceNode, "backup", "scrub", tagged.toString());
+        for (String option : List.of("--json", "--tag=person=8")) {
+            Outcome incomplete = run(sourceNode, "backup", "scrub", tagged.toString(), option);
+            assertThat(incomplete.exit()).isOne();
+            assertThat(incomplete.err()).contains("add --tag person=VALUE", "2 in all");
+        }
         assertThat(ByteSearch.inBackups(tagged, "TAGGED")).isNotEmpty();
 
-        good(sourceNode, "backup", "scrub", tagged.toString(), "--tag", "person=7");
+        good(sourceNode, "backup", "scrub", tagged.toString(), "--tag=person=7", "--tag=person=8");
+        good(sourceNode, "backup", "create", tagged.toString(), "--full");
+        good(sourceNode, "backup", "scrub", tagged.toString());
 
         assertThat(ByteSearch.inBackups(tagged, "TAGGED")).isEmpty();
         assertThat(List.of("UNRELATED", "LIVE"))

@@ -65,7 +65,9 @@ class DamagedStateIT {
                         "lost-group",
                         "$trim/closed-early",
                         "$trim/closed-last")) {
-            assertThat(SegmentFiles.damage(data, text)).as(text).isOne();
+            // The release of a tombstone that was held for the groups may be in a later segment.
+            int segmentsMax = text.endsWith("closed-last") ? 2 : 1;
+            assertThat(SegmentFiles.damage(data, text)).as(text).isBetween(1, segmentsMax);
         }
         if (isIndexed) {
             assertThat(launcher.repairStorage().exit()).isZero();

@@ -17,6 +17,7 @@ import io.ridgeline.it.events.StoredEvents;
 import io.ridgeline.it.process.Cli;
 import io.ridgeline.it.process.Node;
 import io.ridgeline.it.process.Processes;
+import io.ridgeline.it.process.TestEnvironment;
 import io.ridgeline.it.process.TmpfsDisk;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -72,6 +73,25 @@ class FullDiskIT {
             assertThat(node.terminate().exit()).isZero();
         }
         assertThat(launcher.verifyStorage().exit()).as("storage verify on the full disk").isZero();
+    }
+
+    @Test
+    void aRestoreLeavesTheReserveAndSaysThatItHasBegun() throws IOException {
+        Path own = TestEnvironment.folder(FullDiskIT.class, "restore");
+        String backups = own.resolve("backups").toString();
+        try (Node source = launcher().start()) {
+            fill(source);
+            Cli.inThisJvm(own, source.port()).json("backup", "create", backups);
+        }
+        TestEnvironment.delete(disk.resolve("data"));
+        Files.write(disk.resolve("ballast"), new byte[3 * BALLAST_BYTES]);
+
+        try (Node target = launcher().start()) {
+            assertThat(Cli.inThisJvm(own, target.port()).run("restore", backups).err())
+                    .contains("the events so far are kept", "the disk is full")
+                    .doesNotContain("nothing was changed");
+            assertThat(Files.getFileStore(disk).getUsableSpace()).isGreaterThan(1 << 20);
+        }
     }
 
     /// The reserved space is sufficient for recovery.

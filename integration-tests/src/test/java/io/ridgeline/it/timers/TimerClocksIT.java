@@ -10,6 +10,7 @@ import io.ridgeline.it.process.Processes;
 import io.ridgeline.it.process.TestEnvironment;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
@@ -19,6 +20,40 @@ class TimerClocksIT {
     @BeforeAll
     static void requireFakeTime() {
         assumeTrue(LocalCluster.canShiftClocks(), "libfaketime is not installed");
+    }
+
+    /// Two nodes live through 40 hours in two restarts, each of which they believe.
+    @Test
+    void aNodeThatReturnsAfterADayTrustsTheMajorityThatHasRun() {
+        try (LocalCluster cluster =
+                        LocalCluster.of(
+                                        TestEnvironment.folder(TimerClocksIT.class, "return"),
+                                        3,
+                                        node -> node.with("ridgeline.partitions", "1"))
+                                .start();
+                TimerTesting store = TimerTesting.connect(cluster)) {
+            store.awaitRound("order-1");
+            cluster.kill(3);
+            for (int hours : List.of(20, 40)) {
+                for (int node : List.of(1, 2)) {
+                    cluster.kill(node);
+                    cluster.shiftClock(node, hours * 3_600);
+                    cluster.restart(node);
+                }
+                for (int node : List.of(1, 2)) {
+                    until(() -> store.client().operations().transfer(0, "n" + node));
+                    store.awaitRound("order-1");
+                }
+            }
+            cluster.shiftClock(3, 40 * 3_600);
+            cluster.restart(3);
+            until(() -> store.client().operations().transfer(0, "n3"));
+
+            store.client().append("order-1").timer("payment", Instant.now(), "PaymentDue").send();
+
+            store.awaitTypes("order-1", "PaymentDue");
+            until(() -> assertThat(store.findings("TIMERS_PAUSED")).isEmpty());
+        }
     }
 
     @Test

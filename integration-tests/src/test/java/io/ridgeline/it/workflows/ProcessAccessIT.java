@@ -34,7 +34,6 @@ class ProcessAccessIT {
                                 .loggingIn(token)
                                 .with("ridgeline.partitions", "1")
                                 .with("ridgeline.auth.users", users.toString())
-                                .with("ridgeline.auth.isolate-keys", "true")
                                 .start();
                 RidgelineClient narrow = connect(node, narrowToken);
                 RidgelineClient client = connect(node, token);

@@ -221,7 +221,7 @@ class ProcessIT {
         ProcessDefinition<Orders, Event> process =
                 ProcessDefinition.builder("orders", Event.class, new Orders(List.of()))
                         .onInputByStream(
-                                Told.class, "in-", (_, told) -> Changes.of(new Noted(told.text())))
+                                Told.class, "in-*", (_, told) -> Changes.of(new Noted(told.text())))
                         .build();
         ProcessRunner<Orders, Event> runner =
                 start(ProcessRunner.builder(client, process).attempts(1));

@@ -1,5 +1,6 @@
 package io.ridgeline.runtime.access;
 
+import io.ridgeline.api.forms.Prefixes;
 import io.ridgeline.runtime.access.Account.Login;
 import io.ridgeline.runtime.config.Exemption;
 import io.ridgeline.runtime.config.RidgelineConfig;
@@ -9,6 +10,7 @@ import io.ridgeline.spi.config.ConfigurationException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -75,7 +77,7 @@ public final class AccessControl {
     /// Creates the access control of a node, and logs its warnings.
     ///
     /// @throws ConfigurationException if the user file is not valid, or if the node would be open
-    ///   to everyone without being told so
+    ///   to everyone, or would take logins in the clear, without being told so
     public static AccessControl of(RidgelineConfig config) {
         AccessControl access = new AccessControl(config);
         if (access.userFile != null) {
@@ -91,11 +93,16 @@ public final class AccessControl {
             return List.of();
         }
         if (isEnabled) {
-            return config.tls().certificate().isPresent()
-                    ? List.of()
-                    : List.of(
-                            "tokens and events are sent unencrypted; set ridgeline.tls.certificate,"
-                                    + " unless something else encrypts the connections");
+            if (config.tls().certificate().isEmpty() && !config.tls().mesh()) {
+                throw new ConfigurationException(
+                        "ridgeline.host",
+                        config.host(),
+                        "a loopback address, because tokens and events would travel unencrypted;"
+                                + " set ridgeline.tls.certificate, or set ridgeline.tls.mesh=true if a"
+                                + " service mesh or a proxy encrypts the connections"
+                                + " (see docs/operating/tls.md)");
+            }
+            return List.of();
         }
         if (!config.insecure()) {
             throw new ConfigurationException(
@@ -203,6 +210,18 @@ public final class AccessControl {
     public synchronized void setManagedAccounts(Map<String, Optional<Account>> accounts) {
         managed = accounts;
         users = new UserTable(file.accounts(), managed);
+    }
+
+    /// {@return the sorted names of the users with a prefix that ends with a `*`}
+    public synchronized List<String> starredUsers() {
+        Map<String, Account> all = new HashMap<>(file.accounts());
+        managed.forEach((name, account) -> all.compute(name, (_, _) -> account.orElse(null)));
+        return all.values().stream()
+                .map(Account::user)
+                .filter(user -> user.streamPrefixes().stream().anyMatch(Prefixes::hasStar))
+                .map(User::name)
+                .sorted()
+                .toList();
     }
 
     /// Lets logins wait until the node has learned the commands that it has missed.

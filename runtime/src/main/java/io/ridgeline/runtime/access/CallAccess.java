@@ -154,6 +154,19 @@ public final class CallAccess {
                 .with("group", group);
     }
 
+    /// {@return the error for a consumer group of another user}
+    public Refusal refuseGroupOf(String owner, String group) {
+        return deny("may not do this with group %1$s, which belongs to user %2$s; use a group of your own, or have its owner run 'ridgeline group grant %1$s %3$s'"
+                        .formatted(group, owner, user.name()))
+                .with("group", group)
+                .with("owner", owner);
+    }
+
+    /// {@return whether the user may read the events of a stream}
+    public boolean mayRead(String stream) {
+        return user.has(Permission.READ) && user.mayAccess(stream);
+    }
+
     /// Checks that the user has any role.
     ///
     /// @param method the name of the method, for the error

@@ -26,7 +26,7 @@ public final class InternalStreams {
     public static final String RETENTION_PROGRESS = "$retention/progress";
 
     /// The stream with the ids of erasures, and its partition key.
-    public static final String ERASURE_REQUESTS = "$erasure-requests";
+    public static final String ERASURE_REQUESTS = ReservedNames.ERASURE_REQUESTS;
 
     /// The stream that records when operators have resumed timers, and its partition key.
     public static final String TIMERS = "$timers";

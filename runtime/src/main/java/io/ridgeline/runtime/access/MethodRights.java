@@ -40,6 +40,7 @@ final class MethodRights {
                     ErasureGrpc.getGetErasureReceiptMethod(),
                     TimersGrpc.getListTimersMethod(),
                     ConsumerGroupsGrpc.getCreateGroupMethod(),
+                    ConsumerGroupsGrpc.getChangeGroupAccessMethod(),
                     ConsumerGroupsGrpc.getListGroupsMethod(),
                     ConsumerGroupsGrpc.getGetGroupMethod(),
                     ConsumerGroupsGrpc.getListParkedStreamsMethod(),

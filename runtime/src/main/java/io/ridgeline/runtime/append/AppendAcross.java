@@ -48,7 +48,7 @@ record AppendAcross(
         }
         return dependencies
                 .check()
-                .checkIfNeeded(request.parts())
+                .checkIfNeeded(request.parts(), access)
                 .thenCompose(checked ->
                         start(
                                 new AppendRequestParser.ParsedParts(

@@ -30,8 +30,8 @@ final class AppendBatch implements ShardInput {
     private long dequeuedNanos;
     private @Nullable TurnTimes orderedIn;
 
-    /// The receivers of the requests' results, if the requests must keep their order.
-    private @Nullable List<PendingAppend> inOrder;
+    /// Runs the requests, if they must keep their order.
+    private @Nullable OrderedAppends inOrder;
 
     /// The appends with a trace context.
     private final Map<PendingAppend, TracedWrite> traced = new LinkedHashMap<>();
@@ -48,14 +48,22 @@ final class AppendBatch implements ShardInput {
     /// @param onAnswered called after the shard has answered some of the appends
     /// @param arrivedNanos the time at which the message arrived
     AppendBatch(
-            ShardLoop loop, AdmissionControl admission, Runnable onAnswered, long arrivedNanos) {
+            ShardLoop loop,
+            AdmissionControl admission,
+            Runnable onAnswered,
+            long arrivedNanos,
+            @Nullable OrderedAppends inOrder) {
+        this.inOrder = inOrder;
         this.loop = loop;
         this.admission = admission;
         this.onAnswered = onAnswered;
         this.arrivedNanos = arrivedNanos;
     }
 
-    void add(ExecuteTransaction request, int requestBytes) {
+    void add(ExecuteTransaction request, PendingAppend receiver, int requestBytes) {
+        if (inOrder != null) {
+            inOrder.add(this, request, receiver);
+        }
         requests.add(request);
         bytes += requestBytes;
         appends++;
@@ -63,13 +71,6 @@ final class AppendBatch implements ShardInput {
 
     void trace(PendingAppend append, TracedWrite write) {
         traced.put(append, write);
-    }
-
-    /// Lets the shard see a request only if all earlier ones have their commit times (decision 70).
-    ///
-    /// @param receivers those of the requests, in their order
-    void keepOrder(List<PendingAppend> receivers) {
-        inOrder = receivers;
     }
 
     /// Submits the batch.
@@ -91,27 +92,16 @@ final class AppendBatch implements ShardInput {
         if (!traced.isEmpty()) {
             traced.forEach(this::startSpan);
         }
-        boolean goesOn = true;
-        for (int i = 0; i < requests.size(); i++) {
-            ExecuteTransaction request = requests.get(i);
-            if (goesOn) {
-                shard.onExecute(request, nowNanos);
-                goesOn = inOrder == null || hasCommitTime(request, inOrder.get(i));
-            } else {
-                request.answer(
-                        new AppendResult.Stopped(
-                                request.partition(), "an earlier append has no commit time yet"));
+        if (inOrder != null) {
+            inOrder.apply(this, shard, nowNanos);
+            inOrder = null;
+        } else {
+            for (int i = 0; i < requests.size(); i++) {
+                shard.onExecute(requests.get(i), nowNanos);
             }
         }
         // Pending answers refer to this batch, which must not keep the transactions in memory.
         requests.clear();
-    }
-
-    /// A repeat is answered at once. A new transaction gets its time now, and its answer later.
-    private static boolean hasCommitTime(ExecuteTransaction request, PendingAppend receiver) {
-        return receiver.isAnswered()
-                ? receiver.appended() != null
-                : request.transaction().commitTime() != 0;
     }
 
     private void startSpan(PendingAppend append, TracedWrite write) {

@@ -1,5 +1,6 @@
 package io.ridgeline.runtime.append;
 
+import io.ridgeline.runtime.access.CallAccess;
 import io.ridgeline.runtime.append.message.ParsedAppend;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -11,11 +12,33 @@ public interface AppendCheck {
 
     /// Checks the appends of one message on another thread.
     ///
+    /// @param caller its rights are checked afterwards
     /// @return the appends in the same order, of which some may be refused or have a mismatch
-    CompletableFuture<List<ParsedAppend>> check(List<ParsedAppend> appends);
+    CompletableFuture<List<ParsedAppend>> check(List<ParsedAppend> appends, CallAccess caller);
 
     /// {@return the result of [#check], or at once the same appends if they need none}
-    default CompletableFuture<List<ParsedAppend>> checkIfNeeded(List<ParsedAppend> appends) {
-        return isNeeded(appends) ? check(appends) : CompletableFuture.completedFuture(appends);
+    default CompletableFuture<List<ParsedAppend>> checkIfNeeded(
+            List<ParsedAppend> appends, CallAccess caller) {
+        return isNeeded(appends)
+                ? check(appends, caller)
+                : CompletableFuture.completedFuture(appends);
+    }
+
+    /// {@return this check, followed by another one}
+    default AppendCheck andThen(AppendCheck next) {
+        return new AppendCheck() {
+            @Override
+            public boolean isNeeded(List<ParsedAppend> appends) {
+                return AppendCheck.this.isNeeded(appends) || next.isNeeded(appends);
+            }
+
+            @Override
+            public CompletableFuture<List<ParsedAppend>> check(
+                    List<ParsedAppend> appends, CallAccess caller) {
+                return AppendCheck.this
+                        .checkIfNeeded(appends, caller)
+                        .thenCompose(checked -> next.checkIfNeeded(checked, caller));
+            }
+        };
     }
 }

@@ -36,8 +36,8 @@ import org.jspecify.annotations.Nullable;
 /// Routes appends to the shards of their partitions. Thread-safe.
 record AppendRouter(NodeContext context, RemoteNodes remoteNodes, AdmissionControl admission) {
     private static final long RETRY_AFTER_MILLIS = 50;
-    private static final Refusal OTHER_SHARD =
-            Refusal.of(ErrorCode.NOT_READY, "an earlier append has another coordinator or bucket");
+    private static final Refusal OTHER_COORDINATOR =
+            Refusal.of(ErrorCode.NOT_READY, "an earlier append has another coordinator");
 
     /// {@return why a valid append cannot be submitted; null if it can}
     @Nullable Refusal check(ParsedAppend append, Transaction transaction, CallAccess access) {
@@ -123,7 +123,7 @@ record AppendRouter(NodeContext context, RemoteNodes remoteNodes, AdmissionContr
             CallAccess access,
             long deadlineNanos,
             Runnable onAnswered) {
-        Routing routing = new Routing(access, deadlineNanos, onAnswered, false);
+        Routing routing = new Routing(access, deadlineNanos, onAnswered, null);
         List<PendingAppend> pending = new ArrayList<>(appends.size());
         for (ParsedAppend append : appends) {
             pending.add(routing.route(append));
@@ -131,7 +131,7 @@ record AppendRouter(NodeContext context, RemoteNodes remoteNodes, AdmissionContr
         return new RoutedAppends(pending, routing.batches.values());
     }
 
-    /// Submits the first appends of a list to one shard, which orders them in one turn (decision
+    /// Submits the first appends of a list to their shards, which order them in one turn (decision
     /// 70).
     ///
     /// @param appends at least one
@@ -146,7 +146,7 @@ record AppendRouter(NodeContext context, RemoteNodes remoteNodes, AdmissionContr
                         answered.complete(pending);
                     }
                 };
-        Routing routing = new Routing(access, deadlineNanos, onAnswered, true);
+        Routing routing = new Routing(access, deadlineNanos, onAnswered, new OrderedAppends());
         for (ParsedAppend append : appends) {
             PendingAppend routed = routing.route(append);
             pending.add(routed);
@@ -158,7 +158,7 @@ record AppendRouter(NodeContext context, RemoteNodes remoteNodes, AdmissionContr
             onAnswered.run();
         }
         for (AppendBatch batch : routing.batches.values()) {
-            batch.keepOrder(pending);
+
             batch.submit(null);
         }
         return answered;
@@ -171,10 +171,14 @@ record AppendRouter(NodeContext context, RemoteNodes remoteNodes, AdmissionContr
         private final CallAccess access;
         private final long deadlineNanos;
         private final Runnable onAnswered;
-        private final boolean isForOneShard;
+        private final @Nullable OrderedAppends inOrder;
 
-        Routing(CallAccess access, long deadlineNanos, Runnable onAnswered, boolean isForOneShard) {
-            this.isForOneShard = isForOneShard;
+        Routing(
+                CallAccess access,
+                long deadlineNanos,
+                Runnable onAnswered,
+                @Nullable OrderedAppends inOrder) {
+            this.inOrder = inOrder;
             this.access = access;
             this.deadlineNanos = deadlineNanos;
             this.onAnswered = onAnswered;
@@ -192,10 +196,8 @@ record AppendRouter(NodeContext context, RemoteNodes remoteNodes, AdmissionContr
             }
             Partition partition = context.partitions().ofKey(transaction.partitionKey());
             boolean isCoordinator = partition.published().role() == Role.COORDINATING;
-            if (isForOneShard
-                    && !batches.isEmpty()
-                    && !(isCoordinator && batches.containsKey(partition.loop().bucketNumber()))) {
-                return new PendingAppend(append.bytes(), OTHER_SHARD);
+            if (inOrder != null && !batches.isEmpty() && !isCoordinator) {
+                return new PendingAppend(append.bytes(), OTHER_COORDINATOR);
             }
             if (partition.loop().isBlockedByFullDisk()) {
                 return new PendingAppend(append.bytes(), blockedByFullDisk(partition));
@@ -243,7 +245,7 @@ record AppendRouter(NodeContext context, RemoteNodes remoteNodes, AdmissionContr
         private AppendBatch batch(ShardLoop loop) {
             AppendBatch batch = batches.get(loop.bucketNumber());
             if (batch == null) {
-                batch = new AppendBatch(loop, admission, onAnswered, nowNanos);
+                batch = new AppendBatch(loop, admission, onAnswered, nowNanos, inOrder);
                 batches.put(loop.bucketNumber(), batch);
             }
             return batch;
@@ -269,6 +271,7 @@ record AppendRouter(NodeContext context, RemoteNodes remoteNodes, AdmissionContr
                             0,
                             List.of(),
                             pending),
+                    pending,
                     append.bytes());
         }
 

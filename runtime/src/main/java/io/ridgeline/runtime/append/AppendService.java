@@ -82,7 +82,7 @@ public final class AppendService {
         }
         return dependencies
                 .check()
-                .checkIfNeeded(parsed)
+                .checkIfNeeded(parsed, caller)
                 .thenAccept(checked -> route(checked, caller, deadlineNanos, result));
     }
 
@@ -140,7 +140,8 @@ public final class AppendService {
             byte[] message, CallAccess caller, long deadlineNanos, TraceHeaders trace) {
         return dependencies
                 .check()
-                .checkIfNeeded(dependencies.parseList(message, "AppendInOrderRequest", trace))
+                .checkIfNeeded(
+                        dependencies.parseList(message, "AppendInOrderRequest", trace), caller)
                 .thenCompose(checked ->
                         dependencies.router().submitInOrder(checked, caller, deadlineNanos))
                 .thenApply(this::responseInOrder);

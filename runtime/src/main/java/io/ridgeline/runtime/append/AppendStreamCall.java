@@ -112,7 +112,7 @@ final class AppendStreamCall extends ServerCall.Listener<byte[]> {
             endWith(RequestLimiter.overloaded());
         }
         CallFailure.endOnFailure(
-                call, dependencies.check().check(parsed).thenAccept(this::onValidated));
+                call, dependencies.check().check(parsed, access).thenAccept(this::onValidated));
     }
 
     private void onValidated(List<ParsedAppend> checked) {

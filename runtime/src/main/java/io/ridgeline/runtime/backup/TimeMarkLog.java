@@ -3,6 +3,7 @@ package io.ridgeline.runtime.backup;
 import io.ridgeline.api.v1.ListTimeMarksRequest;
 import io.ridgeline.api.v1.TimeMark;
 import io.ridgeline.api.v1.TimeMarkPage;
+import io.ridgeline.spi.config.PrivateFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SeekableByteChannel;
@@ -47,7 +48,7 @@ final class TimeMarkLog {
     }
 
     void append(List<TimeMark> marks) throws IOException {
-        Files.createDirectories(folder);
+        PrivateFiles.folder(folder);
         SortedSet<Long> numbers = numbers();
         if (numbers.isEmpty()) {
             numbers.add(1L);

@@ -43,6 +43,9 @@ public record Hello(
     /// The feature of nodes that answer probes of their health.
     private static final int HEALTH = 2;
 
+    /// The feature of nodes that know the message types from [PeerMessageType#STREAM_KEYS] on.
+    private static final int STREAM_KEYS = 4;
+
     Hello withRun(Incarnation next) {
         return new Hello(next, clientAddress, versions, founding, record, layout);
     }
@@ -77,7 +80,7 @@ public record Hello(
         out.varint(versions.max());
         out.u64(receiverStart);
         out.sized(layout == null ? ByteBuffer.allocate(0) : layout.encode());
-        out.varint(USERS | HEALTH);
+        out.varint(USERS | HEALTH | STREAM_KEYS);
         return out.finish();
     }
 
@@ -111,6 +114,13 @@ public record Hello(
     /// @throws MalformedDataException if the message is not a hello
     static boolean answersProbes(ByteBuffer message) {
         return hasFeature(message, HEALTH);
+    }
+
+    /// {@return whether the sender knows the message types from [PeerMessageType#STREAM_KEYS] on}
+    ///
+    /// @throws MalformedDataException if the message is not a hello
+    public static boolean knowsNewTypes(ByteBuffer message) {
+        return hasFeature(message, STREAM_KEYS);
     }
 
     private static boolean hasFeature(ByteBuffer message, int feature) {

@@ -39,7 +39,13 @@ public enum PeerMessageType {
     HEALTH(0x50),
 
     /// A request for the image of a bucket or for a part of it, or its answer.
-    BUCKET_COPY(0x42);
+    BUCKET_COPY(0x42),
+    /// A request for the partition keys of streams, or its answer.
+    STREAM_KEYS(0x4B),
+    /// A request for the time that a node trusts for timers, or its answer.
+    TIMER_CLOCK(0x57),
+    /// The same for retention.
+    RETENTION_CLOCK(0x58);
 
     private static final @Nullable PeerMessageType[] BY_BYTE = new PeerMessageType[256];
 

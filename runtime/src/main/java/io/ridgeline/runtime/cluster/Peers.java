@@ -64,6 +64,8 @@ public final class Peers {
     private @Nullable ConfigurationException rejection;
     private Consumer<ConfigurationException> onRejected = reason -> {};
     private LongConsumer onStartHeard = startedAt -> {};
+    private LongConsumer onOwnStartRemembered = startedAt -> {};
+    private Consumer<SortedMap<NodeId, Long>> saveStarts = starts -> {};
     private final Executor startActions;
 
     /// @param own the hello of this node until [#setRecord] is called
@@ -96,11 +98,34 @@ public final class Peers {
         onStartHeard = action;
     }
 
+    /// Lets the start times of the peers outlast this run.
+    ///
+    /// @param save gets them after each change, and may block
+    public synchronized void keepStarts(
+            SortedMap<NodeId, Long> saved, Consumer<SortedMap<NodeId, Long>> save) {
+        saved.forEach((node, startedAt) -> latestStarts.merge(node, startedAt, Math::max));
+        saveStarts = save;
+    }
+
+    /// Registers an action for each start of this node that a peer remembers, apart from the
+    /// present one. It runs before the next message of that peer is handled, and must not block.
+    public synchronized void onOwnStartRemembered(LongConsumer action) {
+        onOwnStartRemembered = action;
+    }
+
     /// Sends the hello of this node on a new connection.
     public void onConnected(NodeId peer) {
+        long receiverStart;
+        synchronized (this) {
+            receiverStart = latestStarts.getOrDefault(peer, 0L);
+        }
+        sendHello(peer, receiverStart);
+    }
+
+    private void sendHello(NodeId peer, long receiverStart) {
         ByteBuffer hello;
         synchronized (this) {
-            hello = own.encode(latestStarts.getOrDefault(peer, 0L));
+            hello = own.encode(receiverStart);
         }
         sender.accept(peer, hello);
     }
@@ -203,6 +228,9 @@ public final class Peers {
         synchronized (this) {
             latestOwnStart = Math.max(latestOwnStart, startedAt);
             action = startedAt > own.run().startedAt() ? onStartHeard : null;
+            if (startedAt != own.run().startedAt()) {
+                onOwnStartRemembered.accept(startedAt);
+            }
         }
         if (action != null) {
             startActions.execute(() -> action.accept(startedAt));
@@ -255,15 +283,34 @@ public final class Peers {
             return;
         }
         LongConsumer action;
+        long earlierStart;
         synchronized (this) {
             action = onStartHeard;
+            earlierStart = latestStarts.getOrDefault(from, 0L);
             incompatibleVersions.remove(from);
             hellos.put(from, hello);
             latestStarts.merge(from, hello.run().startedAt(), Math::max);
             compare(from, hello);
         }
         startActions.execute(() -> action.accept(hello.run().startedAt()));
+        if (hello.run().startedAt() > earlierStart) {
+            startActions.execute(this::saveLatestStarts);
+            if (earlierStart > 0) {
+                // The first hello to the new run may name that run already.
+                sendHello(from, earlierStart);
+            }
+        }
         checkRejected();
+    }
+
+    private void saveLatestStarts() {
+        SortedMap<NodeId, Long> starts;
+        Consumer<SortedMap<NodeId, Long>> save;
+        synchronized (this) {
+            starts = new TreeMap<>(latestStarts);
+            save = saveStarts;
+        }
+        save.accept(starts);
     }
 
     /// Wakes the threads that wait for hellos, and reports it if most members reject this node.

@@ -11,11 +11,15 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Function;
+import org.jboss.logging.Logger;
 
 /// The state of a node that survives a restart, apart from its logs: its name, the record of its
-/// cluster, and the highest start time that it knows.
+/// cluster, and the start times that it knows.
 public final class PersistentNodeState {
+    private static final Logger LOG = Logger.getLogger(PersistentNodeState.class);
     private static final String NODE = "node";
     private static final String HIGHEST_START = "highest-start";
 
@@ -53,6 +57,45 @@ public final class PersistentNodeState {
     public synchronized void onStartHeard(long startedAt) {
         if (startedAt > highestStart) {
             saveHighestStart(startedAt);
+        }
+    }
+
+    /// {@return the highest start time that this data knows, of any node}
+    public synchronized long highestStart() {
+        return highestStart;
+    }
+
+    /// Saves the gap before the present start.
+    ///
+    /// @param before the highest start time that the data knew before it
+    /// @return the gaps before all recent starts
+    public StartGaps addStartGap(long before, Incarnation run) {
+        StartGaps gaps =
+                read(storage, StartGaps.NAME, StartGaps::decode, ", in " + folder)
+                        .orElse(StartGaps.NONE)
+                        .with(new StartGaps.Gap(before, run.startedAt()));
+        try {
+            storage.write(StartGaps.NAME, gaps.encode());
+        } catch (StorageException e) {
+            // A node must start on a full disk.
+            LOG.debug("cannot save the gaps between the starts", e);
+        }
+        return gaps;
+    }
+
+    /// {@return the latest start time that this node has heard of each peer}
+    public SortedMap<NodeId, Long> peerStarts() {
+        return read(storage, PeerStarts.NAME, PeerStarts::decode, ", in " + folder)
+                .orElseGet(TreeMap::new);
+    }
+
+    /// Saves the start times, by which a peer can later tell that its data is an older copy (H20).
+    public void savePeerStarts(SortedMap<NodeId, Long> starts) {
+        try {
+            storage.write(PeerStarts.NAME, PeerStarts.encode(starts));
+        } catch (StorageException e) {
+            // They are still known until this node stops.
+            LOG.debug("cannot save the start times of the peers", e);
         }
     }
 

@@ -42,6 +42,15 @@ public final class CommandRefusals {
         return of(ErrorCode.COMMAND_REFUSED, partition, "nothing was changed: " + reason);
     }
 
+    /// {@return the error for a page of a restore, which follows other pages and may be stored in
+    /// part}
+    static Refusal restoreStopped(PartitionId partition, String reason) {
+        return of(
+                ErrorCode.COMMAND_REFUSED,
+                partition,
+                "the restore has stopped, and the events so far are kept: " + reason);
+    }
+
     /// {@return the error for a forced transfer that did not reach its target}
     public static Refusal notTarget(PartitionId partition, NodeId target, Addresses addresses) {
         return elsewhere(

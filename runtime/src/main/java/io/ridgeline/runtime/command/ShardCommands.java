@@ -146,6 +146,9 @@ public record ShardCommands(NodeContext context, Duration timeout) {
 
     /// The execution of one command, which may take several attempts.
     private final class Execution {
+        /// Whether a refusal means that nothing has changed. Used by the shard's thread.
+        private boolean isAtomic;
+
         private final Partition partition;
         private final Supplier<Optional<Refusal>> check;
         private final Function<Consumer<CommandResult>, AdminCommand> command;
@@ -185,7 +188,9 @@ public record ShardCommands(NodeContext context, Duration timeout) {
                         if (refusal.isPresent()) {
                             outcome.complete(refusal);
                         } else {
-                            shard.onCommand(command.apply(this::onResult), nowNanos);
+                            AdminCommand sent = command.apply(this::onResult);
+                            isAtomic = !(sent instanceof AdminCommand.RestoreTransactions);
+                            shard.onCommand(sent, nowNanos);
                         }
                     });
         }
@@ -203,9 +208,13 @@ public record ShardCommands(NodeContext context, Duration timeout) {
             Optional<Refusal> refusal =
                     result instanceof CommandResult.Done
                             ? Optional.empty()
-                            : Optional.of(
-                                    CommandRefusals.of(
-                                            partition.id(), result, context.addresses()));
+                            : result instanceof CommandResult.Refused refused && !isAtomic
+                                    ? Optional.of(
+                                            CommandRefusals.restoreStopped(
+                                                    partition.id(), refused.reason()))
+                                    : Optional.of(
+                                            CommandRefusals.of(
+                                                    partition.id(), result, context.addresses()));
             // Once the operator has the answer, readers must see the effect.
             partition.loop().afterTurn(() -> outcome.complete(refusal));
         }

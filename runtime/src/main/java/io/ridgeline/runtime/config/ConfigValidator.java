@@ -31,7 +31,7 @@ final class ConfigValidator {
         duration("stop-grace", config.stopGrace());
         oneOf("balance", config.balance(), "manual", "auto");
         upToAYear("replace-after", config.replaceAfter());
-        oneOf("schema.validation", config.schema().validation(), "off", "warn", "enforce");
+        oneOf("schema.validation", config.schema().validation(), "auto", "off", "warn", "enforce");
         check(config.tls());
         check(config.auth());
         check(config.limits());

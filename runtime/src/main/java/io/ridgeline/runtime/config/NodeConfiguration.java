@@ -17,6 +17,8 @@ import io.smallrye.config.PropertiesConfigSource;
 import io.smallrye.config.SmallRyeConfig;
 import io.smallrye.config.SmallRyeConfigBuilder;
 import java.math.BigInteger;
+import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -287,6 +289,32 @@ public final class NodeConfiguration {
     /// {@return whether a key has a value other than by default}
     public boolean isSet(String key) {
         return given.containsKey(key);
+    }
+
+    /// {@return the configuration file from which a key has its value}
+    public Optional<Path> fileThatSets(String key) {
+        return Optional.ofNullable(given.get(key))
+                .map(Given::source)
+                .filter(source -> source.startsWith("file:"))
+                .map(source -> Path.of(URI.create(source)));
+    }
+
+    /// Requires that a [suspect][SuspectValues] name of the data folder is that of an existing one.
+    ///
+    /// @throws ConfigurationException otherwise, since the node would start without its data
+    public void requireIntendedDataFolder() {
+        String key = PREFIX + "data";
+        Given data = given.get(key);
+        if (data != null && !Files.isDirectory(dataFolder())) {
+            Optional<String> problem = SuspectValues.warning(key, data.value(), data.source());
+            if (problem.isPresent()) {
+                throw new ConfigurationException(
+                        problem.get()
+                                + "; to use exactly the folder '"
+                                + data.value()
+                                + "', create it first");
+            }
+        }
     }
 
     /// {@return the name of the node}

@@ -31,7 +31,10 @@ public interface RidgelineConfig {
     int replicas();
 
     /// Whether this node may found a new cluster if its data folder is empty. Set it to `false` on
-    /// nodes that join an existing cluster: they then wait until they reach it.
+    /// nodes that join an existing cluster: they then wait until they reach it. If `ridgeline.data`
+    /// is set in a file in a writable folder, the node records its cluster beside that file, and
+    /// founds another one only if this key is set, too. Elsewhere, as in a container, set it to
+    /// `false` after the first start, so that a missing volume is not taken for a new store.
     @WithDefault("true")
     boolean found();
 
@@ -57,7 +60,8 @@ public interface RidgelineConfig {
     String providers();
 
     /// The listening address of the gRPC and management ports. Without authentication, it must be a
-    /// loopback address, unless `ridgeline.insecure` is set.
+    /// loopback address, unless `ridgeline.insecure` is set. With authentication, any other address
+    /// needs `ridgeline.tls.certificate` or `ridgeline.tls.mesh`.
     @WithDefault("127.0.0.1")
     String host();
 
@@ -161,8 +165,10 @@ public interface RidgelineConfig {
     /// The schemas of events.
     interface Schema {
         /// The treatment of an appended event that does not match its schema: `off` does not check,
-        /// `warn` logs and counts it, and `enforce` refuses it. Use the same value on all nodes.
-        @WithDefault("off")
+        /// `warn` logs and counts it, and `enforce` refuses it. `auto` is `warn` until the upgrade
+        /// from release 0.5.0 is finished, and then `enforce`. Types without a registered schema
+        /// are never checked. Use the same value on all nodes.
+        @WithDefault("auto")
         String validation();
     }
 
@@ -181,6 +187,12 @@ public interface RidgelineConfig {
         /// The file with the certificates, in PEM, of the authorities that issue certificates for
         /// clients. Needed for clients that log in with a certificate.
         Optional<String> clientCa();
+
+        /// Whether a service mesh or a proxy encrypts the connections of clients. Otherwise a node
+        /// with logins needs a certificate to listen beyond loopback. With a certificate, the node
+        /// then accepts connections both with and without TLS.
+        @WithDefault("false")
+        boolean mesh();
 
         /// The interval at which the files are read again, at least 1 s. Connections that exist
         /// keep their certificates.
@@ -318,7 +330,7 @@ public interface RidgelineConfig {
         /// Whether users that are limited to some streams need `shared-keys` for every write under
         /// the partition keys of others, not only for tags. Otherwise they can take the event ids
         /// that those others are going to use.
-        @WithDefault("false")
+        @WithDefault("true")
         boolean isolateKeys();
 
         /// Checks to turn off for setups that depend on it, separated by commas: `fallback-groups`,

@@ -39,7 +39,10 @@ public final class TlsProperties {
                         properties.put(PREFIX + "key-store.pem.0.cert", certificate);
                         properties.put(PREFIX + "key-store.pem.0.key", tls.key().orElse(""));
                     }
-                    properties.put("quarkus.management.tls-configuration-name", NAME);
+                    // Otherwise the management port is plain, and the node adds TLS to it.
+                    if (!tls.mesh()) {
+                        properties.put("quarkus.management.tls-configuration-name", NAME);
+                    }
                 });
         tls.clientCa().ifPresent(ca -> properties.put(PREFIX + "trust-store.pem.certs", ca));
         return properties;

@@ -6,6 +6,7 @@ import io.ridgeline.spi.transport.Lane;
 import io.ridgeline.spi.transport.Transport;
 import java.nio.ByteBuffer;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +16,7 @@ public final class PeerMessages {
     private final Map<PeerMessageType, BiConsumer<NodeId, ByteBuffer>> receivers =
             new ConcurrentHashMap<>();
     private volatile @Nullable Transport transport;
+    private final Set<NodeId> withNewTypes = ConcurrentHashMap.newKeySet();
 
     /// Sets the only receiver of a type. Until then, its messages are dropped.
     ///
@@ -32,6 +34,17 @@ public final class PeerMessages {
         if (receiver != null) {
             receiver.accept(from, message);
         }
+    }
+
+    /// Notes whether a node knows the types from [PeerMessageType#STREAM_KEYS] on, which release
+    /// 0.5 does not.
+    public void setKnowsNewTypes(NodeId node, boolean answers) {
+        boolean _ = answers ? withNewTypes.add(node) : withNewTypes.remove(node);
+    }
+
+    /// {@return whether a node knows the types from [PeerMessageType#STREAM_KEYS] on}
+    public boolean knowsNewTypes(NodeId node) {
+        return withNewTypes.contains(node);
     }
 
     /// Sends messages with a transport from now on.

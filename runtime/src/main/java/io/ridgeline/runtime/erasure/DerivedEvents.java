@@ -1,26 +1,33 @@
 package io.ridgeline.runtime.erasure;
 
+import io.ridgeline.engine.request.SystemNames;
+import io.ridgeline.engine.request.TimerStreams;
 import io.ridgeline.runtime.access.NoticeStreams;
 import io.ridgeline.runtime.group.leader.ParkedErrors;
+import io.ridgeline.runtime.read.AdapterSnapshots;
 import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.Ordinals;
 import io.ridgeline.spi.event.StreamKey;
+import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.storage.Direction;
 import io.ridgeline.spi.storage.Entry;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Selects the events in other streams that can repeat the content of erased ones: the errors of
-/// parked streams, and the snapshots of the adapters. Its methods and selectors block.
+/// parked streams, the records of timers, and the snapshots of the adapters. Its methods and
+/// selectors block.
 ///
 /// @param logs those of all partitions
 record DerivedEvents(List<LogView> logs) {
@@ -65,6 +72,72 @@ record DerivedEvents(List<LogView> logs) {
         return false;
     }
 
+    /// {@return the records that set the timers that have appended some events} They have the tags
+    /// and the metadata of these events, but other ids.
+    Selector timersOf(Selector events) {
+        Map<StreamKey, Set<Long>> versions = new HashMap<>();
+        forEach(
+                events,
+                (transaction, _) -> {
+                    if (endsTimer(transaction)) {
+                        versions.computeIfAbsent(
+                                        transaction.streams().getLast(), _ -> new HashSet<>())
+                                .add(endedVersion(transaction));
+                    }
+                });
+        return inTransactionsOf(
+                versions.keySet(),
+                (transaction, event) ->
+                        versions.getOrDefault(
+                                        transaction.streams().get(event.streamPlace()), Set.of())
+                                .contains(event.version()));
+    }
+
+    /// {@return the events that some timers have appended}
+    Selector eventsOf(Selector timers) {
+        Map<StreamKey, Set<Long>> versions = new HashMap<>();
+        forEach(
+                timers,
+                (transaction, record) ->
+                        versions.computeIfAbsent(
+                                        transaction.streams().get(record.streamPlace()),
+                                        _ -> new HashSet<>())
+                                .add(record.version()));
+        return inTransactionsOf(
+                versions.keySet(),
+                (transaction, event) ->
+                        endsTimer(transaction)
+                                && SystemNames.isClientStream(event.stream())
+                                && versions.getOrDefault(transaction.streams().getLast(), Set.of())
+                                        .contains(endedVersion(transaction)));
+    }
+
+    private void forEach(Selector selector, BiConsumer<Transaction, Events> receiver) {
+        for (LogView log : selector.among(logs)) {
+            selector.search(
+                    log,
+                    (transaction, event) -> {
+                        receiver.accept(transaction, event);
+                        return true;
+                    });
+        }
+    }
+
+    private static Selector inTransactionsOf(
+            Set<StreamKey> streams, BiPredicate<Transaction, Events> isWanted) {
+        Selector all = Selector.inStreams(streams, _ -> true);
+        return new Selector(all.keys(), isWanted, all.scan());
+    }
+
+    private static boolean endsTimer(Transaction transaction) {
+        return TimerStreams.isIn(transaction) && transaction.types().contains(TimerStreams.ENDED);
+    }
+
+    /// The record that ends a timer directly follows the one that has set it.
+    private static long endedVersion(Transaction ending) {
+        return ending.firstVersion(ending.streams().size() - 1) - 1;
+    }
+
     /// {@return the snapshots of some streams} The adapters for Axon 4 and Pekko keep those of
     /// `CONTEXT/ID` in `CONTEXT-snapshots/ID`, which is its own partition key.
     ///
@@ -98,10 +171,7 @@ record DerivedEvents(List<LogView> logs) {
     /// Other programs may use such names, too. A replaced snapshot loses its marks with its space,
     /// but backups still have it.
     private static boolean isSnapshot(Events event) {
-        String metadata = StandardCharsets.UTF_8.decode(event.metadata()).toString();
-        return event.isPurged()
-                || event.tags().stream().anyMatch(tag -> tag.key().equals("axon-sequence"))
-                || (metadata.contains("\"sequence-nr\":") && metadata.contains("\"serializer\":"));
+        return event.isPurged() || AdapterSnapshots.contains(event);
     }
 
     private boolean exists(StreamKey stream) {

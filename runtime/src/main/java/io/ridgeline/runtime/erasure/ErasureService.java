@@ -11,9 +11,9 @@ import io.ridgeline.runtime.context.NodeContext;
 import io.ridgeline.runtime.context.RunningNode;
 import io.ridgeline.runtime.read.ReadService;
 import io.ridgeline.runtime.refusal.RefusedException;
-import io.ridgeline.runtime.refusal.Require;
 import java.time.Duration;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -30,7 +30,7 @@ public final class ErasureService {
     private final ReadService reads;
     private final LogViews views;
     private final Receipts receipts;
-    private final SnapshotSweep snapshots = new SnapshotSweep();
+    private final Sweeper sweeper;
     private final LastNoticeCache lastNotices = new LastNoticeCache();
     private final BlockingCalls calls = new BlockingCalls("erasures", 16);
 
@@ -44,6 +44,7 @@ public final class ErasureService {
         this.context = context;
         this.reads = reads;
         views = new LogViews(reads);
+        sweeper = new Sweeper(views, erasers(() -> {}));
         receipts = new Receipts(context, running, storage);
     }
 
@@ -68,12 +69,24 @@ public final class ErasureService {
 
     /// Answers `Erase`.
     public CompletableFuture<EraseResponse> erase(EraseRequest request, CallAccess caller) {
-        Selector selector = Selector.of(request, caller);
-        Selector timers = Selector.ofTimers(request, caller);
+        // The record of an erasure by tag tells a scrub to look for trimmed events.
+        EraseRequest identified =
+                request.hasTag() && request.getRequestId().isEmpty()
+                        ? request.toBuilder().setRequestId(UUID.randomUUID().toString()).build()
+                        : request;
         Tally tally = new Tally(CallDeadlines.halfway(WORK_TIME_MAX));
+        EraseCall call =
+                new EraseCall(identified, caller, context, reads, tally, erasers(tally::onEffect));
         return calls.run(() -> {
             try {
-                return erase(request, selector, timers, tally);
+                if (request.hasStream() && request.getPartitionKey().isEmpty()) {
+                    reads.names().require(request.getStream(), caller);
+                }
+                call.run();
+                if (!request.getDryRun() && !tally.hasMore()) {
+                    List<LogView> _ = sweeper.sweep(views.take());
+                }
+                return tally.toResponse();
             } catch (RefusedException e) {
                 throw tally.mayHaveEffect()
                         ? RefusedException.of(
@@ -83,49 +96,6 @@ public final class ErasureService {
                         : e;
             }
         });
-    }
-
-    private EraseResponse erase(
-            EraseRequest request, Selector selector, Selector timers, Tally tally) {
-        List<LogView> logs = withoutPendingTimers(request, timers, tally);
-        RequestCut cut = Require.readable(() -> RequestCut.of(request, logs, context));
-        if (!request.getDryRun()) {
-            erasePreparedCopies(tally);
-        }
-        EraseCall call = new EraseCall(request, logs, cut, tally, erasers(tally::onEffect));
-        call.run(timers);
-        call.run(selector);
-        if (!request.getDryRun() && !tally.hasMore()) {
-            List<LogView> _ = withoutDerivedEvents(views.take());
-        }
-        return tally.toResponse();
-    }
-
-    /// {@return views of all logs, after cancelling the timers that the request covers}
-    private List<LogView> withoutPendingTimers(EraseRequest request, Selector timers, Tally tally) {
-        List<LogView> logs = views.take();
-        if (request.getDryRun()) {
-            return logs;
-        }
-        // A dry run finds the cut of an earlier call, and records none.
-        EraseRequest lookup = request.toBuilder().setDryRun(true).build();
-        RequestCut earlier = Require.readable(() -> RequestCut.of(lookup, logs, context));
-        return new TimerCanceller(context, reads, tally::onEffect).cancel(timers, logs, earlier)
-                ? views.take()
-                : logs;
-    }
-
-    /// These go before the events, because no search would find them after an interruption. All
-    /// partitions take part, since their prepares have a hash of a commit record. New views have
-    /// all prepares of the events in the earlier ones (Z4).
-    private void erasePreparedCopies(Tally tally) {
-        List<LogView> _ =
-                LogViews.map(
-                        views.take(),
-                        log -> {
-                            erasers(tally::onEffect).apply(log).erasePreparedCopies();
-                            return log;
-                        });
     }
 
     private Function<LogView, PartitionEraser> erasers(Runnable onEffect) {
@@ -141,20 +111,9 @@ public final class ErasureService {
                 : logs;
     }
 
-    /// {@return views of all logs, after erasing the errors that groups have stored for erased
-    /// events, and the snapshots that clients have built from them}
-    private List<LogView> withoutDerivedEvents(List<LogView> logs) {
-        boolean hadErrors =
-                Require.readable(() ->
-                        EraseCall.eraseAll(
-                                new DerivedEvents(logs).errorsOfErased(), logs, erasers(() -> {})));
-        boolean hadSnapshots = Require.readable(() -> snapshots.run(logs, erasers(() -> {})));
-        return hadErrors || hadSnapshots ? views.take() : logs;
-    }
-
     /// Answers `GetErasureReceipt`.
     public CompletableFuture<ErasureReceipt> receipt(CallAccess caller) {
         caller.requireEraserOrOperator();
-        return calls.run(() -> receipts.issue(withoutDerivedEvents(withAllNotices())));
+        return calls.run(() -> receipts.issue(sweeper.sweep(withAllNotices())));
     }
 }

@@ -44,7 +44,7 @@ final class Receipts {
             List.of(
                     "the names of streams, partition keys and types, and the ids, times and lengths of events",
                     "ids that are derived from content and confirm a guess of it, as those of 'ridgeline import' without --id-secret-file",
-                    "for an erasure by tag, events that were trimmed before: erase those by stream or key, or with 'ridgeline backup scrub --tag'",
+                    "for an erasure by tag, events that were trimmed before, which other replicas may still have: erase those by stream or key, or with 'ridgeline backup scrub --tag'",
                     "snapshots that were stored after the erasure or under another context than their events, or whose events a node of release 0.3 has erased",
                     "free blocks of file systems and disks, snapshots of them, and swap space",
                     "PostgreSQL's WAL, its free space, and its own backups and standbys",
@@ -149,7 +149,7 @@ final class Receipts {
         return recovered.isEmpty()
                 ? List.of()
                 : List.of(
-                        "erasures that the partitions %s may have given up in a recovery or repair: repeat those from before it"
+                        "erasures that the partitions %s may have given up in a recovery, a repair or a start from a copy: repeat those from before it"
                                 .formatted(recovered));
     }
 

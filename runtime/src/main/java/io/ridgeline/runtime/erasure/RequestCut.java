@@ -18,6 +18,7 @@ import io.ridgeline.spi.codec.ByteWriter;
 import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.NewEvent;
 import io.ridgeline.spi.event.Ordinals;
+import io.ridgeline.spi.event.Tag;
 import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.storage.EventLocation;
 import java.nio.ByteBuffer;
@@ -34,7 +35,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// It is an event whose id is a hash of the request id, and whose metadata is a hash of that and
 /// the selection. Neither is stored, so nobody can test a guess of an erased tag. Its data is: u8
-/// version 1, varint number of partitions, and for each u32 number and u64 last ordinal.
+/// version 1, varint number of partitions, and for each u32 number and u64 last ordinal. That of an
+/// erasure by tag has the tag `$key`, with the key of the selected tag.
 ///
 /// @param lastOrdinals null for a call without a recorded id, which covers all events
 record RequestCut(@Nullable Map<PartitionId, Long> lastOrdinals) {
@@ -97,7 +99,9 @@ record RequestCut(@Nullable Map<PartitionId, Long> lastOrdinals) {
                         "application/octet-stream",
                         context.wallClock().micros(),
                         0,
-                        List.of(),
+                        request.hasTag()
+                                ? List.of(new Tag("$key", request.getTag().getKey()))
+                                : List.of(),
                         fingerprint(request),
                         out.finish());
         AppendResult result =

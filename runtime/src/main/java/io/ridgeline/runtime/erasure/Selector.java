@@ -7,6 +7,7 @@ import io.ridgeline.engine.request.SystemNames;
 import io.ridgeline.engine.request.TimerStreams;
 import io.ridgeline.engine.timer.TimerIndex;
 import io.ridgeline.runtime.access.CallAccess;
+import io.ridgeline.runtime.access.NoticeStreams;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.refusal.Require;
 import io.ridgeline.runtime.wire.Uuids;
@@ -27,9 +28,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The events that a request wants erased. Unlike a read, it also finds trimmed and skipped events.
@@ -53,6 +56,30 @@ record Selector(@Nullable Set<String> keys, BiPredicate<Transaction, Events> isW
     /// ids}
     static Selector ofTimers(EraseRequest request, CallAccess caller) {
         return of(request, caller, true);
+    }
+
+    /// {@return everything that shows that the stream, key or event of a valid request has existed,
+    /// even if it is erased; null for other selections} Erased events lose their tags, so a used
+    /// tag can look unknown.
+    static @Nullable Selector ofTraces(EraseRequest request) {
+        String key = request.getPartitionKey().isEmpty() ? null : request.getPartitionKey();
+        return switch (request.getSelectionCase()) {
+            case STREAM -> {
+                String stream = request.getStream();
+                yield inStreams(
+                        Stream.of(stream, MetadataStreams.of(stream), NoticeStreams.of(stream))
+                                .map(name -> new StreamKey(key == null ? stream : key, name))
+                                .collect(Collectors.toSet()),
+                        _ -> true);
+            }
+            case KEY -> ofQuery(request.getKey(), Query.ALL, _ -> true);
+            case EVENT_ID ->
+                    ofEvent(
+                            key,
+                            Uuids.parse("event_id", request.getEventId().asReadOnlyByteBuffer()),
+                            _ -> true);
+            case TAG, EVENTS, SELECTION_NOT_SET -> null;
+        };
     }
 
     private static Selector of(EraseRequest request, CallAccess caller, boolean wantsTimers) {
@@ -236,6 +263,17 @@ record Selector(@Nullable Set<String> keys, BiPredicate<Transaction, Events> isW
         return logs.stream()
                 .filter(log -> keys == null || keys.stream().anyMatch(log::hasKey))
                 .toList();
+    }
+
+    /// {@return whether some logs have a selected event}
+    boolean findsAny(List<LogView> logs) {
+        AtomicBoolean isFound = new AtomicBoolean();
+        for (LogView log : among(logs)) {
+            if (!isFound.get()) {
+                search(log, (_, _) -> !isFound.compareAndSet(false, true));
+            }
+        }
+        return isFound.get();
     }
 
     /// Passes on the selected events of a log until the receiver returns false.

@@ -8,12 +8,14 @@ import io.grpc.Context;
 import io.ridgeline.api.v1.AdvanceGroupRequest;
 import io.ridgeline.api.v1.AwaitGroupRequest;
 import io.ridgeline.api.v1.AwaitGroupResponse;
+import io.ridgeline.api.v1.ChangeGroupAccessRequest;
 import io.ridgeline.api.v1.ConsumeRequest;
 import io.ridgeline.api.v1.CreateGroupRequest;
 import io.ridgeline.api.v1.DeleteGroupRequest;
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.v1.GetGroupRequest;
 import io.ridgeline.api.v1.GroupChange;
+import io.ridgeline.api.v1.GroupDefinition;
 import io.ridgeline.api.v1.GroupStatus;
 import io.ridgeline.api.v1.ListGroupsRequest;
 import io.ridgeline.api.v1.ListGroupsResponse;
@@ -26,10 +28,13 @@ import io.ridgeline.api.v1.ResetGroupRequest;
 import io.ridgeline.api.v1.ResumeGroupRequest;
 import io.ridgeline.api.v1.RetryParkedStreamsRequest;
 import io.ridgeline.api.v1.SkipParkedEventsRequest;
+import io.ridgeline.engine.Protocol;
+import io.ridgeline.engine.group.GroupAccess;
 import io.ridgeline.engine.group.GroupSettings;
 import io.ridgeline.engine.group.leader.Group;
 import io.ridgeline.engine.group.leader.GroupLeader;
 import io.ridgeline.runtime.access.CallAccess;
+import io.ridgeline.runtime.access.Permission;
 import io.ridgeline.runtime.call.CallMemory;
 import io.ridgeline.runtime.call.ClientBudget;
 import io.ridgeline.runtime.call.UnaryResponses;
@@ -83,6 +88,7 @@ public final class GroupService {
     private static final int AWAIT_MILLIS_MAX = 3_600_000;
     private static final int ATTEMPTS_MAX = 1_000_000;
     private static final int STREAMS_MAX = 1_000;
+    private static final int USERS_MAX = 1_000;
     private static final int REQUESTS_MAX = 10_000;
 
     private final NodeContext context;
@@ -167,7 +173,21 @@ public final class GroupService {
             CallMemory memory,
             BiConsumer<CreateGroupRequest, GroupChange> onCreated) {
         return members.consume(
-                client, caller, memory, forMembers, join -> admit(join, caller, onCreated));
+                client,
+                caller,
+                memory,
+                forMembers,
+                join ->
+                        admit(join, caller, onCreated)
+                                .thenApply(found -> requireGrant(found, caller)));
+    }
+
+    private static Members.Admission requireGrant(Members.Admission found, CallAccess caller) {
+        GroupStatus group = found.status();
+        if (!new GroupAccess(group.getOwner(), group.getGrantsList()).admits(caller.userName())) {
+            throw new RefusedException(caller.refuseGroupOf(group.getOwner(), group.getName()));
+        }
+        return found;
     }
 
     private CompletableFuture<Members.Admission> admit(
@@ -191,7 +211,7 @@ public final class GroupService {
                         LeaderRequest.of(
                                 Kind.GET,
                                 GetGroupRequest.newBuilder().setGroup(join.getGroup()).build(),
-                                caller.streamPrefixes()))
+                                caller))
                 .thenApply(answer ->
                         new Members.Admission(answer.groupId(), answer.as(GroupStatus.parser())));
     }
@@ -217,10 +237,7 @@ public final class GroupService {
                         ? GroupLeader.PARKED_EVENTS_MAX
                         : STREAMS_MAX);
         LeaderRequest create =
-                LeaderRequest.of(
-                        Kind.CREATE,
-                        request.toBuilder().clearStart().build(),
-                        caller.streamPrefixes());
+                LeaderRequest.of(Kind.CREATE, request.toBuilder().clearStart().build(), caller);
         // The start of an existing group may have become invalid, and is ignored.
         return ask(request.getGroup(), caller, create)
                 .exceptionallyCompose(failure ->
@@ -228,12 +245,17 @@ public final class GroupService {
                                 ? lookUpAndAsk(
                                         request.getGroup(),
                                         caller,
-                                        () ->
-                                                create.with(
-                                                        places.origin(request.getStart())
-                                                                .forNew(request.getDefinition())),
+                                        () -> create.with(originOfNew(request, caller)),
                                         LEADER_TIMEOUT)
                                 : CompletableFuture.failedFuture(failure));
+    }
+
+    private GroupOrigin originOfNew(CreateGroupRequest request, CallAccess caller) {
+        GroupDefinition definition = request.getDefinition();
+        if (!definition.getStream().isEmpty() && definition.getPartitionKey().isEmpty()) {
+            reads.names().require(definition.getStream(), caller);
+        }
+        return places.origin(request.getStart()).forNew(definition);
     }
 
     public CompletableFuture<ListGroupsResponse> list(
@@ -267,7 +289,8 @@ public final class GroupService {
                                 page.toBuilder()
                                         .clearStreams()
                                         .addAllStreams(
-                                                ParkedErrors.fillIn(page.getStreamsList(), reads))
+                                                ParkedErrors.fillIn(
+                                                        page.getStreamsList(), reads, caller))
                                         .build()));
     }
 
@@ -281,10 +304,7 @@ public final class GroupService {
                                 ? DEFAULT_AWAIT_MILLIS
                                 : request.getTimeoutMillis());
         LeaderRequest await =
-                LeaderRequest.of(
-                        Kind.AWAIT,
-                        request.toBuilder().clearPosition().build(),
-                        caller.streamPrefixes());
+                LeaderRequest.of(Kind.AWAIT, request.toBuilder().clearPosition().build(), caller);
         CompletableFuture<LeaderRequest.Answer> answer =
                 lookUpAndAsk(
                         request.getGroup(),
@@ -310,22 +330,59 @@ public final class GroupService {
     }
 
     public CompletableFuture<GroupChange> advance(AdvanceGroupRequest request, CallAccess caller) {
-        if (!leader.canAdvance()) {
-            throw GroupRefusals.advanceBeforeUpgrade(request.getGroup());
-        }
+
         LeaderRequest advance =
-                LeaderRequest.of(
-                        Kind.ADVANCE,
-                        request.toBuilder().clearTo().build(),
-                        caller.streamPrefixes());
+                LeaderRequest.of(Kind.ADVANCE, request.toBuilder().clearTo().build(), caller);
         return lookUpAndAsk(
                         request.getGroup(),
                         caller,
-                        () ->
-                                advance.with(
-                                        GroupOrigin.after(places.ordinal("to", request.getTo()))),
+                        () -> {
+                            requireVersion(Protocol.TIMERS, "advance", request.getGroup());
+                            return advance.with(
+                                    GroupOrigin.after(places.ordinal("to", request.getTo())));
+                        },
                         LEADER_TIMEOUT)
                 .thenApply(answer -> answer.as(GroupChange.parser()));
+    }
+
+    public CompletableFuture<GroupChange> changeAccess(
+            ChangeGroupAccessRequest request, CallAccess caller) {
+        caller.requireReaderOrOperator("ChangeGroupAccess");
+        if (!request.getOwner().isEmpty()) {
+            // Otherwise, any reader could take an open group away from its application.
+            caller.require(Permission.OPERATE, "ChangeGroupAccess with an owner");
+            requireUser("owner", request.getOwner());
+        }
+        requireAtMost("grant", request.getGrantCount(), USERS_MAX);
+        requireAtMost("revoke", request.getRevokeCount(), USERS_MAX);
+        request.getGrantList().forEach(user -> requireUser("grant", user));
+        return lookUpAndAsk(
+                        request.getGroup(),
+                        caller,
+                        () -> {
+                            requireVersion(
+                                    Protocol.GROUP_OWNERS,
+                                    "change the access to",
+                                    request.getGroup());
+                            return LeaderRequest.ofOperator(Kind.ACCESS, request, caller);
+                        },
+                        LEADER_TIMEOUT)
+                .thenApply(answer -> answer.as(GroupChange.parser()));
+    }
+
+    private void requireVersion(int version, String action, String group) {
+        if (!leader.speaks(version)) {
+            throw GroupRefusals.beforeUpgrade(action, group);
+        }
+    }
+
+    /// The user need not exist yet, and that of an identity provider is not known to the cluster.
+    private static void requireUser(String field, String user) {
+        if (user.isEmpty()
+                || !user.equals(user.strip())
+                || user.chars().anyMatch(Character::isISOControl)) {
+            throw RefusedException.invalid(field, "expected the name of a user");
+        }
     }
 
     public CompletableFuture<GroupChange> pause(PauseGroupRequest request, CallAccess caller) {
@@ -336,14 +393,20 @@ public final class GroupService {
         return command(request.getGroup(), Kind.RESUME, request, caller, GroupChange.parser());
     }
 
+    /// Stores that a group loses events, unless it has such a gap already.
+    public CompletableFuture<GroupChange> addGap(String group, String description) {
+        GroupStatus gap = GroupStatus.newBuilder().setName(group).setGap(description).build();
+        return command(group, Kind.GAP, gap, CallAccess.NODE, GroupChange.parser());
+    }
+
     public CompletableFuture<GroupChange> delete(DeleteGroupRequest request, CallAccess caller) {
         return command(request.getGroup(), Kind.DELETE, request, caller, GroupChange.parser());
     }
 
     public CompletableFuture<GroupChange> reset(ResetGroupRequest request, CallAccess caller) {
         LeaderRequest reset =
-                LeaderRequest.of(
-                        Kind.RESET, request.toBuilder().clearStart().build(), operated(caller));
+                LeaderRequest.ofOperator(
+                        Kind.RESET, request.toBuilder().clearStart().build(), caller);
         return lookUp(() -> places.origin(request.getStart()))
                 .thenCompose(origin ->
                         ask(request.getGroup(), caller, reset.with(origin))
@@ -355,7 +418,9 @@ public final class GroupService {
     }
 
     private GroupChange withEventsAfter(GroupOrigin origin, GroupChange change) {
-        GroupSelection selection = GroupSelection.of(change.getStatus().getDefinition());
+        GroupSelection selection =
+                GroupSelection.of(change.getStatus().getDefinition())
+                        .ofGroup(change.getStatus().getCreatedMicros());
         GroupSettings settings = selection.settings(change.getStatus().getRetries());
         Group.Checkpoints start =
                 new Group.Checkpoints(
@@ -383,7 +448,7 @@ public final class GroupService {
                         request,
                         caller,
                         ParkedStreamsChange.parser())
-                .thenCompose(this::withErrors);
+                .thenCompose(change -> withErrors(change, caller));
     }
 
     public CompletableFuture<ParkedStreamsChange> skip(
@@ -396,7 +461,7 @@ public final class GroupService {
                         GroupSelection.isProjection(group, found.getDefinition())
                                 ? skipExceptNotices(request, caller)
                                 : skipUnchecked(request, caller))
-                .thenCompose(this::withErrors);
+                .thenCompose(change -> withErrors(change, caller));
     }
 
     private CompletableFuture<ParkedStreamsChange> skipExceptNotices(
@@ -415,15 +480,23 @@ public final class GroupService {
     }
 
     /// The command has taken effect, so it must not fail for lack of the errors.
-    private CompletableFuture<ParkedStreamsChange> withErrors(ParkedStreamsChange change) {
+    private CompletableFuture<ParkedStreamsChange> withErrors(
+            ParkedStreamsChange change, CallAccess caller) {
         return CompletableFuture.completedFuture(change.getStreamsList())
                 .thenCompose(streams ->
                         lookUp(() ->
                                 change.toBuilder()
                                         .clearStreams()
-                                        .addAllStreams(ParkedErrors.fillIn(streams, reads))
+                                        .addAllStreams(ParkedErrors.fillIn(streams, reads, caller))
                                         .build()))
-                .exceptionally(_ -> change);
+                .exceptionally(_ ->
+                        change.toBuilder()
+                                .clearStreams()
+                                .addAllStreams(
+                                        change.getStreamsList().stream()
+                                                .map(ParkedErrors::withoutError)
+                                                .toList())
+                                .build());
     }
 
     private static void requireValid(ParkedSelection selection) {
@@ -435,18 +508,14 @@ public final class GroupService {
 
     private <R> CompletableFuture<R> query(
             String group, Kind kind, MessageLite request, CallAccess caller, Parser<R> parser) {
-        return ask(group, caller, LeaderRequest.of(kind, request, caller.streamPrefixes()))
+        return ask(group, caller, LeaderRequest.of(kind, request, caller))
                 .thenApply(answer -> answer.as(parser));
     }
 
     private <R> CompletableFuture<R> command(
             String group, Kind kind, MessageLite request, CallAccess caller, Parser<R> parser) {
-        return ask(group, caller, LeaderRequest.of(kind, request, operated(caller)))
+        return ask(group, caller, LeaderRequest.ofOperator(kind, request, caller))
                 .thenApply(answer -> answer.as(parser));
-    }
-
-    private static List<String> operated(CallAccess caller) {
-        return caller.operatesAllStreams() ? List.of() : caller.streamPrefixes();
     }
 
     private CompletableFuture<LeaderRequest.Answer> ask(
@@ -491,15 +560,23 @@ public final class GroupService {
                             if (failure == null) {
                                 result.complete(answer);
                             } else if (!result.isDone()) {
-                                Refusal refusal = UnaryResponses.refusal(failure);
                                 result.completeExceptionally(
                                         new RefusedException(
-                                                refusal.code() == ErrorCode.PERMISSION_DENIED
-                                                        ? caller.refuseGroup(group)
-                                                        : refusal));
+                                                worded(
+                                                        UnaryResponses.refusal(failure),
+                                                        group,
+                                                        caller)));
                             }
                         });
         return result;
+    }
+
+    private static Refusal worded(Refusal refusal, String group, CallAccess caller) {
+        if (refusal.code() != ErrorCode.PERMISSION_DENIED) {
+            return refusal;
+        }
+        String owner = refusal.metadata().get("owner");
+        return owner == null ? caller.refuseGroup(group) : caller.refuseGroupOf(owner, group);
     }
 
     /// Counts the streams of an awaited write until the leader has let go of them, which may be

@@ -242,6 +242,7 @@ final class EngineEventLogger {
                     EngineEvent.LockOverdue _,
                     EngineEvent.Begun _,
                     EngineEvent.TimerSet _,
+                    EngineEvent.KeyedStreamBegun _,
                     EngineEvent.DuplicateAnswered _ ->
                     null;
         };

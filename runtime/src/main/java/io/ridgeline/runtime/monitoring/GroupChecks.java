@@ -1,5 +1,6 @@
 package io.ridgeline.runtime.monitoring;
 
+import io.ridgeline.api.forms.Prefixes;
 import io.ridgeline.api.v1.GroupMode;
 import io.ridgeline.api.v1.GroupState;
 import io.ridgeline.api.v1.GroupStatus;
@@ -30,6 +31,18 @@ record GroupChecks(Duration patience) {
                 GroupChecks::describeStop);
         report(
                 findings,
+                HealthCode.GROUP_GAP,
+                groups.stream().filter(group -> !group.getGap().isEmpty()),
+                _ -> 0,
+                group -> "has a gap: " + group.getGap());
+        report(
+                findings,
+                HealthCode.PREFIX_WITH_STAR,
+                groups.stream().filter(GroupChecks::hasStar),
+                _ -> 0,
+                _ -> "has a prefix whose final * is part of the names");
+        report(
+                findings,
                 HealthCode.GROUP_MEMBER_BUSY,
                 groups.stream().filter(group -> group.getBusyMillis() > patience.toMillis()),
                 GroupStatus::getBusyMillis,
@@ -48,6 +61,21 @@ record GroupChecks(Duration patience) {
                 groups.stream().filter(group -> group.getParkedStreams() > 0 && !hasStopped(group)),
                 GroupStatus::getParkedStreams,
                 group -> "has " + parked(group));
+    }
+
+    /// Without logins, groups have no use for owners.
+    static void checkOwners(List<GroupStatus> groups, HealthFindings findings) {
+        report(
+                findings,
+                HealthCode.GROUP_WITHOUT_OWNER,
+                groups.stream().filter(group -> group.getOwner().isEmpty()),
+                _ -> 0,
+                _ -> "has no owner, so every reader of its streams can take its events");
+    }
+
+    private static boolean hasStar(GroupStatus group) {
+        return group.getDefinition().getFilter().getStreamPrefixesList().stream()
+                .anyMatch(Prefixes::hasStar);
     }
 
     /// {@return whether a group should make progress, but does not} A pause or a stop explains it.

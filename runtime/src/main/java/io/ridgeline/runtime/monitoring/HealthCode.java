@@ -45,6 +45,9 @@ enum HealthCode {
     GROUP_STOPPED(
             false,
             "Find the errors with 'ridgeline group parked NAME', and retry or skip the streams. If the group is paused, then run 'ridgeline group resume NAME'."),
+    GROUP_GAP(
+            false,
+            "Repair what depends on the deleted events, and run 'ridgeline group resume NAME --accept-gap'."),
     GROUP_MEMBER_BUSY(
             false,
             "Find the member with 'ridgeline group show NAME'. If its handler hangs, restart it; other members then take over."),
@@ -65,10 +68,13 @@ enum HealthCode {
             "Check the clock, 'ridgeline retention list' and 'ridgeline group list', and run 'ridgeline retention resume'."),
     RETENTION_STALLED(
             false,
-            "Let the group catch up, or delete it. To delete events that it has not handled, set the rule with --ignore-groups."),
+            "Let the group catch up, or delete it. To delete events that it has not handled, set the rule with --ignore-groups, or trim with --force."),
     GROUP_STREAMS_PARKED(
             false,
             "Find the errors with 'ridgeline group parked NAME', fix the handler, and run 'ridgeline group retry NAME --all'."),
+    GROUP_WITHOUT_OWNER(
+            false,
+            "Run 'ridgeline group claim NAME --owner USER' with the user of its application, after 'ridgeline upgrade finish'."),
     LINK_REVISIONS_CHANGED(
             false,
             "Rebuild the projections that have stored such a revision before the loss. This finding ends after a day."),
@@ -78,6 +84,9 @@ enum HealthCode {
     POSITION_ROUNDED(
             false,
             "Make that program keep positions as 64-bit integers or as text, and check whether it has missed events."),
+    PREFIX_WITH_STAR(
+            false,
+            "Unless the names really have that *, delete the group, rule or user, and create it again without the *."),
     USERS_FILE_INVALID(
             false,
             "Correct the file, or its owner and mode. The node reads it again within seconds."),

@@ -156,7 +156,10 @@ public final class NodeMetrics implements ShardLoopListener {
         gauge(
                 "ridgeline.partitions.recovered",
                 "Partitions on this node that have given up events as a last resort",
-                () -> partitions(node).filter(each -> each.published().history() > 0).count());
+                () ->
+                        partitions(node)
+                                .filter(each -> each.published().historyOfLastLoss() > 0)
+                                .count());
         registerQuorums(node);
         registerSchemas(node.validator());
         gauge(

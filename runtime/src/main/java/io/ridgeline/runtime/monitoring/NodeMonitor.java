@@ -126,7 +126,7 @@ public final class NodeMonitor {
     /// {@return the last sample; empty while the node starts}
     public Optional<NodeDetails> details() {
         NodeDetails sampled = details;
-        NodeDetails last = sampled == null ? null : withPresentAddresses(sampled);
+        NodeDetails last = sampled == null ? null : withPresentFacts(sampled);
         if (last == null
                 || System.nanoTime() - sampledAt < config.interval().toNanos() + OUTDATED_NANOS) {
             return Optional.ofNullable(last);
@@ -143,9 +143,10 @@ public final class NodeMonitor {
     }
 
     /// Commands for the whole cluster find the nodes by these addresses. The first sample is taken
-    /// before most nodes have told theirs.
-    private NodeDetails withPresentAddresses(NodeDetails sampled) {
-        NodeDetails.Builder present = sampled.toBuilder();
+    /// before most nodes have told theirs. `upgrade finish` shows the mismatches.
+    private NodeDetails withPresentFacts(NodeDetails sampled) {
+        NodeDetails.Builder present =
+                sampled.toBuilder().putAllSchemaMismatches(node.validator().toleratedMismatches());
         RunningNode running = node.running();
         if (running != null) {
             for (PeerDetails.Builder peer : present.getPeersBuilderList()) {
@@ -213,6 +214,9 @@ public final class NodeMonitor {
                 .ifPresent(problem -> findings.add(HealthCode.POSITION_ROUNDED, problem));
         List<GroupStatus> groups = node.groups().ledGroups();
         groupChecks.check(groups, findings);
+        if (security.hasLogins()) {
+            GroupChecks.checkOwners(groups, findings);
+        }
         retentionChecks.check(findings, now);
         timerChecks.check(findings, now);
         if (areSchemasDamaged.getAsBoolean()) {

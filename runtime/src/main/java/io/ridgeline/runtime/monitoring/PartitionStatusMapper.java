@@ -81,6 +81,7 @@ final class PartitionStatusMapper {
                 .setNewHistory(fork.newHistory())
                 .setLastSequence(fork.lastSequence())
                 .setTimeMillis(fork.timeMillis())
-                .setReason(fork.reason());
+                .setReason(fork.reason())
+                .setWithoutKnownLoss(!fork.isLoss());
     }
 }

@@ -21,6 +21,14 @@ record RetentionChecks(RetentionLoop retention, Duration patience) {
 
     void check(HealthFindings findings, long nowNanos) {
         retention.doubts().forEach(doubt -> findings.add(HealthCode.RETENTION_PAUSED, doubt));
+        long starred = retention.starredRules();
+        if (starred > 0) {
+            // Every user may see findings, so this one names no streams.
+            findings.add(
+                    HealthCode.PREFIX_WITH_STAR,
+                    "rules of retention with a prefix whose final * is part of the names: %d; see 'ridgeline retention list'"
+                            .formatted(starred));
+        }
         Predicate<RetentionLoop.Wait> isLong =
                 wait -> nowNanos - wait.sinceNanos() > patience.toNanos();
         retention.waitsForGroups().stream()

@@ -60,10 +60,22 @@ public final class SecurityChecks {
         }
     }
 
+    boolean hasLogins() {
+        return access.isEnabled();
+    }
+
     void check(HealthFindings findings, long nowNanos) {
         access.fileProblems().stream()
                 .limit(ITEMS_MAX)
                 .forEach(problem -> findings.add(HealthCode.USERS_FILE_INVALID, problem));
+        access.starredUsers().stream()
+                .limit(ITEMS_MAX)
+                .forEach(user ->
+                        findings.add(
+                                HealthCode.PREFIX_WITH_STAR,
+                                "user "
+                                        + user
+                                        + " has a prefix whose final * is part of the names"));
         access.keyProblem()
                 .ifPresent(problem -> findings.add(HealthCode.PROVIDER_KEYS_UNAVAILABLE, problem));
         certificateProblem(certificates.get(), Instant.now())

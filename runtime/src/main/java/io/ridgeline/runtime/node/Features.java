@@ -4,6 +4,7 @@ import io.ridgeline.engine.Protocol;
 import io.ridgeline.runtime.access.AccessControl;
 import io.ridgeline.runtime.access.users.UserReplica;
 import io.ridgeline.runtime.append.AppendService;
+import io.ridgeline.runtime.append.KeylessAppends;
 import io.ridgeline.runtime.backup.BackupCalls;
 import io.ridgeline.runtime.call.BlockingCalls;
 import io.ridgeline.runtime.call.ClientBudget;
@@ -26,6 +27,7 @@ import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.remote.RemoteNodes;
 import io.ridgeline.runtime.repair.RepairCalls;
 import io.ridgeline.runtime.repair.Scrubber;
+import io.ridgeline.runtime.retention.UnheldTrims;
 import io.ridgeline.runtime.schema.SchemaRegistry;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.subscribe.Subscriptions;
@@ -106,7 +108,14 @@ public record Features(
                 subscriptions,
                 schemas,
                 new AppendService(
-                        context, config, remotes, unread, schemas.validator(), appendMemory),
+                        context,
+                        config,
+                        remotes,
+                        unread,
+                        schemas.validator()
+                                .andThen(new KeylessAppends(reads.names()))
+                                .andThen(new UnheldTrims(context, reads)),
+                        appendMemory),
                 new OperatorCommands(context, commands, versions),
                 new RepairCalls(commands),
                 new Scrubber(config.scrub().rate().asLongValue(), config.scrub().pause()),

@@ -12,6 +12,7 @@ import io.ridgeline.runtime.provider.ProviderException;
 import io.ridgeline.runtime.provider.ProviderKind;
 import io.ridgeline.runtime.refusal.Addresses;
 import io.ridgeline.runtime.refusal.Require;
+import io.ridgeline.runtime.repair.FolderIdentity;
 import io.ridgeline.runtime.shard.PartitionTable;
 import io.ridgeline.runtime.shard.ShardLoopListener;
 import io.ridgeline.runtime.thread.NodeThreads;
@@ -19,13 +20,13 @@ import io.ridgeline.runtime.thread.Threads;
 import io.ridgeline.runtime.time.WallClock;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.ProtocolVersions;
+import io.ridgeline.spi.config.PrivateFiles;
 import io.ridgeline.spi.schema.SchemaFormat;
 import io.ridgeline.spi.storage.EventStorage;
 import io.ridgeline.spi.storage.EventStorageProvider;
 import io.ridgeline.spi.topology.Member;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -236,8 +237,9 @@ public final class Node {
     ///   configuration
     /// @throws io.ridgeline.spi.storage.StorageException if the data cannot be used
     public void start() {
+        configuration.requireIntendedDataFolder();
         try {
-            Files.createDirectories(configuration.dataFolder());
+            PrivateFiles.folder(configuration.dataFolder());
         } catch (IOException e) {
             throw new UncheckedIOException(
                     "cannot create the data folder " + configuration.dataFolder(), e);
@@ -382,6 +384,9 @@ public final class Node {
         }
         boolean ended = now.stopLoops(graceLeft);
         context.threads().stopPools();
+        if (handsOver) {
+            new FolderIdentity(configuration.dataFolder()).renew();
+        }
         now.close();
         LOG.infof(
                 ended

@@ -11,6 +11,7 @@ import io.ridgeline.runtime.cluster.FoundingFacts;
 import io.ridgeline.runtime.cluster.Hello;
 import io.ridgeline.runtime.cluster.Peers;
 import io.ridgeline.runtime.cluster.PersistentNodeState;
+import io.ridgeline.runtime.cluster.StartGaps;
 import io.ridgeline.runtime.config.NodeConfiguration;
 import io.ridgeline.runtime.config.RidgelineConfig;
 import io.ridgeline.runtime.context.PeerMessages;
@@ -21,6 +22,8 @@ import io.ridgeline.runtime.layout.ReplicaSurvey;
 import io.ridgeline.runtime.memory.MemoryUse;
 import io.ridgeline.runtime.provider.ProviderKind;
 import io.ridgeline.runtime.provider.SelectedProvider;
+import io.ridgeline.runtime.repair.CopyGuard;
+import io.ridgeline.runtime.repair.FolderIdentity;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.shard.PartitionTable;
 import io.ridgeline.runtime.shard.ShardLoop;
@@ -160,6 +163,7 @@ final class NodeStartup {
         requireTransactionsFitMessages();
         FoundingFacts configured = foundingFacts(configuration.values(), topology.view());
         PersistentNodeState state = new PersistentNodeState(storage, configuration.dataFolder());
+        long highestStart = state.highestStart();
         Incarnation run =
                 state.newIncarnation(configuration.node(), features.context().wallClock().millis());
         ClusterLayout saved = layouts.load().orElse(null);
@@ -167,6 +171,7 @@ final class NodeStartup {
         if (recorded.isPresent()) {
             features.copies().expectData();
         }
+        CopyGuard copyGuard = copyGuard(state, highestStart, run, recorded.isPresent());
         Hello hello =
                 new Hello(
                         run,
@@ -181,6 +186,8 @@ final class NodeStartup {
         topology.onChange(_ -> updateMembers(peers));
         updateMembers(peers);
         peers.onStartHeard(state::onStartHeard);
+        peers.keepStarts(state.peerStarts(), state::savePeerStarts);
+        peers.onOwnStartRemembered(copyGuard::onStartRemembered);
         PeerMessageDispatcher dispatcher =
                 new PeerMessageDispatcher(
                         peers,
@@ -195,6 +202,10 @@ final class NodeStartup {
                         interruptedBySignals(
                                 () -> joinOrFound(state, peers, configured, onWaitingForFounders)));
         peers.requireNotRejected();
+        new FoundingMarker(configuration).write(record.clusterId());
+        if (copyGuard.isFolderCopied()) {
+            requireStillAlone(copyGuard, record, peers);
+        }
         Incarnation self = recorded.isPresent() ? run : incarnationAfterDataLoss(run, state, peers);
         ClusterLayout layout =
                 peers.newestLayout()
@@ -205,7 +216,8 @@ final class NodeStartup {
         time.clock().onLayout(layout);
         time.ceiling().load(storage);
         List<ShardLoop> loops = new ArrayList<>();
-        PartitionTable opened = openPartitions(self, record, layout, loops);
+        PartitionTable opened = openPartitions(self, record, layout, loops, copyGuard);
+        copyGuard.onOpened(loops);
         ReplicaSurvey survey = new ReplicaSurvey(features.context(), loops, opened);
         dispatcher.attach(loops, opened);
         features.copies().start(loops, peers::versions);
@@ -280,6 +292,38 @@ final class NodeStartup {
         }
     }
 
+    /// @param highestStart the highest start time in the data, before that of this run
+    private CopyGuard copyGuard(
+            PersistentNodeState state, long highestStart, Incarnation run, boolean hasData) {
+        FolderIdentity identity = new FolderIdentity(configuration.dataFolder());
+        if (!hasData) {
+            return new CopyGuard(identity, run.node(), _ -> false, false);
+        }
+        StartGaps gaps = state.addStartGap(highestStart, run);
+        return new CopyGuard(
+                identity,
+                run.node(),
+                startedAt -> startedAt > run.startedAt() || gaps.contain(startedAt),
+                true);
+    }
+
+    private void requireStillAlone(CopyGuard copyGuard, ClusterRecord record, Peers peers) {
+        Set<PartitionId> unreplicated = new TreeSet<>();
+        for (int bucket = 0; bucket < record.buckets(); bucket++) {
+            unreplicated.addAll(layouts.unreplicated(record, configuration.node(), bucket));
+        }
+        if (unreplicated.isEmpty()) {
+            return;
+        }
+        try {
+            long _ = peers.awaitLatestOwnStart(LATEST_START_WAIT_NANOS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("interrupted while waiting for other nodes", e);
+        }
+        peers.newestLayout().ifPresent(newest -> copyGuard.requireStillAlone(unreplicated, newest));
+    }
+
     /// Reads the view under the lock, so that an older view never replaces a newer one.
     private void updateMembers(Peers peers) {
         synchronized (peers) {
@@ -335,6 +379,7 @@ final class NodeStartup {
                         "joining cluster %s, as told by node %s",
                         record.clusterId(), peer.get().run().node());
             } else {
+                new FoundingMarker(configuration).requireFirstStart();
                 record =
                         ClusterRecord.initial(
                                 UUID.randomUUID(),
@@ -366,11 +411,15 @@ final class NodeStartup {
     }
 
     private PartitionTable openPartitions(
-            Incarnation self, ClusterRecord record, ClusterLayout layout, List<ShardLoop> loops) {
+            Incarnation self,
+            ClusterRecord record,
+            ClusterLayout layout,
+            List<ShardLoop> loops,
+            CopyGuard copyGuard) {
         List<Partition> opened = new ArrayList<>();
         for (int bucket = 0; bucket < record.buckets(); bucket++) {
             SortedMap<PartitionId, List<NodeId>> replicas = record.replicasOfBucket(bucket);
-            LogBucket log = openBucket(bucket, self.node(), record, layout);
+            LogBucket log = openBucket(bucket, self.node(), record, layout, copyGuard);
             if (log.partitions().contains(ClusterLayout.SYSTEM)) {
                 replicas.put(
                         ClusterLayout.SYSTEM,
@@ -415,7 +464,11 @@ final class NodeStartup {
     }
 
     private LogBucket openBucket(
-            int number, NodeId self, ClusterRecord record, ClusterLayout layout) {
+            int number,
+            NodeId self,
+            ClusterRecord record,
+            ClusterLayout layout,
+            CopyGuard copyGuard) {
         Set<PartitionId> unreplicated = layouts.unreplicated(record, self, number);
         LogBucket bucket = storage.bucket(number, unreplicated);
         Set<PartitionId> restored = new TreeSet<>();
@@ -432,6 +485,11 @@ final class NodeStartup {
                     "the partitions %s have lost entries that record their state, and continue without them; check the disk, and see docs/operating/repair.md#damaged-data",
                     restored);
         }
+        copyGuard.secure(
+                bucket,
+                unreplicated,
+                features.context().wallClock().millis(),
+                features.context().time().ceiling().saved());
         return bucket;
     }
 

@@ -102,6 +102,7 @@ final class PeerMessageDispatcher implements MessageHandler {
                 peers.onHello(from, message);
                 if (peers.isCompatible(from)) {
                     users.onHello(from, Hello.exchangesUsers(message));
+                    features.setKnowsNewTypes(from, Hello.knowsNewTypes(message));
                 }
                 return;
             }

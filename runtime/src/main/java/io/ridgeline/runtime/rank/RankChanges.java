@@ -30,7 +30,7 @@ final class RankChanges {
     /// {@return whether a partition may lack events that were once acknowledged}
     static boolean hasLoss(PartitionView state) {
         Origin origin = state.origin();
-        return state.history() > 0
+        return state.historyOfLastLoss() > 0
                 || (origin != null
                         && origin.ancestors().stream()
                                 .anyMatch(

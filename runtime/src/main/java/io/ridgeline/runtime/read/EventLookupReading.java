@@ -1,6 +1,5 @@
 package io.ridgeline.runtime.read;
 
-import io.ridgeline.api.v1.Consistency;
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.v1.GetEventRequest;
 import io.ridgeline.api.v1.GetEventResponse;
@@ -11,6 +10,7 @@ import io.ridgeline.runtime.read.position.CallReadIndexes;
 import io.ridgeline.runtime.read.position.LocalPartitions;
 import io.ridgeline.runtime.read.position.Positions;
 import io.ridgeline.runtime.read.scan.ScanContext;
+import io.ridgeline.runtime.read.scan.ScanRequest;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.wire.StoredEvent;
@@ -51,7 +51,7 @@ public final class EventLookupReading implements Reading<GetEventResponse> {
         UUID id = Uuids.parse("id", received.getId().asReadOnlyByteBuffer());
         if (!boundsRequested) {
             boundsRequested = true;
-            requestReadIndexes();
+            requestReadIndexes(id);
         }
         String key = received.getPartitionKey();
         do {
@@ -114,8 +114,14 @@ public final class EventLookupReading implements Reading<GetEventResponse> {
 
     /// Makes the call wait, in the partitions that it searches, until this replica has all events
     /// that the client has already seen, or that were acknowledged before.
-    private void requestReadIndexes() {
-        boolean isLatest = received.getConsistency() == Consistency.LINEARIZABLE;
+    private void requestReadIndexes(UUID id) {
+        boolean isLatest =
+                ScanRequest.End.of(
+                                received.hasConsistency(),
+                                received.getConsistency(),
+                                "visible",
+                                received.getVisible())
+                        .isLinearizable();
         if (!received.hasVisible() && !isLatest) {
             return;
         }
@@ -126,6 +132,9 @@ public final class EventLookupReading implements Reading<GetEventResponse> {
                                 .filter(Partition::servesReads)
                                 .toList()
                         : List.of(partitions.localPartitionsOfKey(key).owner());
+        if (isLatest && key.isEmpty()) {
+            searched = withEvent(searched, id);
+        }
         SortedMap<PartitionId, Long> visible =
                 new Positions(partitions).sequences("visible", received.getVisible(), searched);
         for (Partition partition : searched) {
@@ -137,6 +146,22 @@ public final class EventLookupReading implements Reading<GetEventResponse> {
                 readIndexes.require(partition, sequence, context.deadlineNanos());
             }
         }
+    }
+
+    /// {@return the partitions that are known to have an event; all of them if none is} A lookup
+    /// that succeeds then needs no quorum in the other partitions.
+    private Collection<Partition> withEvent(Collection<Partition> searched, UUID id) {
+        List<Partition> found = new ArrayList<>();
+        for (Partition partition : searched) {
+            try {
+                if (partition.published().end() == null && !keysOf(partition, id).isEmpty()) {
+                    found.add(partition);
+                }
+            } catch (RefusedException _) {
+                // It is asked again unless another partition has the event.
+            }
+        }
+        return found.isEmpty() ? searched : found;
     }
 
     private ConfirmedLog logOf(Partition partition) {

@@ -105,7 +105,9 @@ public record InternalScans(ReadService reads) {
 
     private boolean read(
             ReadAllRequest.Builder request, BooleanSupplier isOver, Predicate<StoredEvent> reader) {
-        return read(ScanRequest.of(request.setOrdered(true).build()), isOver, reader);
+        // The cluster order alone waits for the coordinators.
+        request.setOrdered(true).setConsistency(Consistency.LOCAL);
+        return read(ScanRequest.of(request.build()), isOver, reader);
     }
 
     private boolean read(

@@ -12,6 +12,7 @@ import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.wire.StoredEvent;
 import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.StreamKey;
+import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.storage.Direction;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -75,9 +76,23 @@ public final class InternalStreamReader {
         return Require.readable(() -> partitions.firstVersion(stream, end.index()));
     }
 
+    /// {@return its events, including the trimmed ones that are kept for consumer groups}
+    public HeldEvents held() {
+        return new HeldEvents(
+                stream,
+                partitions.all().stream()
+                        .map(each -> partitions.logOf(each, end.index()))
+                        .toList());
+    }
+
     /// {@return the partitions that have had its key, oldest first}
     public List<Partition> partitions() {
         return partitions.all();
+    }
+
+    /// {@return the transaction with a version of the stream, or the next one}
+    public Optional<Transaction> transactionFrom(long version) {
+        return Require.readable(() -> partitions.transactionFrom(stream, version, end.index()));
     }
 
     /// {@return the stored event with an id under the stream's key}

@@ -1,6 +1,9 @@
 package io.ridgeline.runtime.read;
 
+import com.google.protobuf.MessageLite;
 import io.grpc.ServerCall;
+import io.ridgeline.api.v1.GetBoundsRequest;
+import io.ridgeline.api.v1.GetBoundsResponse;
 import io.ridgeline.api.v1.ListStreamsRequest;
 import io.ridgeline.api.v1.ListStreamsResponse;
 import io.ridgeline.api.v1.ShortRead;
@@ -11,6 +14,8 @@ import io.ridgeline.runtime.call.UnreadResponses;
 import io.ridgeline.runtime.context.NodeContext;
 import io.ridgeline.runtime.memory.MemoryShare;
 import io.ridgeline.runtime.read.fetch.Fetcher;
+import io.ridgeline.runtime.read.keys.KeylessNames;
+import io.ridgeline.runtime.read.listing.ListingFreshness;
 import io.ridgeline.runtime.read.listing.StreamListing;
 import io.ridgeline.runtime.read.log.RemovalCounter;
 import io.ridgeline.runtime.read.merge.MergeBuffers;
@@ -21,12 +26,16 @@ import io.ridgeline.runtime.read.position.LocalPartitions;
 import io.ridgeline.runtime.read.position.ReadIndexes;
 import io.ridgeline.runtime.read.scan.ScanContext;
 import io.ridgeline.runtime.read.scan.ScanRequest;
+import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.remote.RemoteNodes;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.thread.EventLoops;
 import io.ridgeline.runtime.wire.EncodedMessage;
+import io.ridgeline.runtime.wire.PrefixParser;
 import io.ridgeline.spi.NodeId;
+import io.ridgeline.spi.event.StreamKey;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -42,6 +51,7 @@ public final class ReadService {
     private final ReadScope here;
     private final ReadScope anywhere;
     private final Fetcher fetcher;
+    private final KeylessNames names;
     private final ReadIndexes readIndexes;
     private final RemovalCounter removals = new RemovalCounter();
     private final UnreadResponses unreadResponses;
@@ -68,6 +78,7 @@ public final class ReadService {
                 new ReadIndexes(
                         remoteNodes, ReadIndexes::submit, node.addresses(), settings.timeout());
         fetcher = new Fetcher(node, readIndexes, answersFetches, settings.timeout());
+        names = new KeylessNames(node, this::hasEvents);
         MergeBuffers buffers = new MergeBuffers(readAhead);
         PageReadAhead nextPages =
                 new PageReadAhead(
@@ -125,6 +136,51 @@ public final class ReadService {
     /// Adds a partition of clients, before its loop serves it.
     public void addPartition(Partition partition) {
         fetcher.addPartition(partition);
+        names.addPartition(partition);
+    }
+
+    /// {@return the check for calls that give no partition key}
+    public KeylessNames names() {
+        return names;
+    }
+
+    /// A tombstone counts, since its error is the better one.
+    private boolean hasEvents(StreamKey stream, boolean isLinearizable) {
+        InternalStreamReader reader =
+                isLinearizable
+                        ? new ReadSnapshot(this).of(stream)
+                        : InternalStreamReader.published(scope().partitions(), stream);
+        return reader.nextVersion() > 0 || reader.firstVersion() > 0;
+    }
+
+    /// {@return a reading of a scan that fails if the scan lacks the partition key of its stream}
+    public <N extends MessageLite> Reading<N> checked(
+            ScanRequest request, ScanContext context, Reading<N> reading) {
+        return request.source() instanceof ScanRequest.Source.OfStream source
+                        && !source.isKeyGiven()
+                ? checked(source.stream().stream(), context, reading)
+                : reading;
+    }
+
+    /// {@return the reading for `GetBounds`, with the same check}
+    public Reading<GetBoundsResponse> bounds(GetBoundsRequest request, ScanContext context) {
+        BoundsReading reading = new BoundsReading(request, context);
+        return request.getIsDefaultKey() && !request.getStream().isEmpty()
+                ? checked(request.getStream(), context, reading)
+                : reading;
+    }
+
+    private <N extends MessageLite> Reading<N> checked(
+            String stream, ScanContext context, Reading<N> reading) {
+        if (!names.needsCheck(stream)) {
+            return reading;
+        }
+        CompletableFuture<Optional<Refusal>> verdict =
+                CompletableFuture.supplyAsync(
+                        () -> Optional.ofNullable(names.check(stream, context.access())),
+                        names.executor());
+        CompletableFuture<?> _ = verdict.whenComplete((_, _) -> context.wake().run());
+        return new KeylessReading<>(verdict, reading);
     }
 
     /// {@return the scope of a call}
@@ -195,10 +251,13 @@ public final class ReadService {
         long nanos = millis == 0 ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(millis);
         ScanContext context = context(scope, access, nanos, wake, null);
         return switch (read.getRequestCase()) {
-            case STREAM -> new EventsReading(ScanRequest.of(read.getStream()), context);
+            case STREAM -> {
+                ScanRequest request = ScanRequest.of(read.getStream());
+                yield checked(request, context, new EventsReading(request, context));
+            }
             case QUERY -> new EventsReading(ScanRequest.of(read.getQuery()), context);
             case EVENT -> new EventLookupReading(read.getEvent(), context);
-            case BOUNDS -> new BoundsReading(read.getBounds(), context);
+            case BOUNDS -> bounds(read.getBounds(), context);
             case REQUEST_NOT_SET ->
                     throw RefusedException.invalid(
                             "reads.request", "set stream, query, event or bounds");
@@ -208,8 +267,17 @@ public final class ReadService {
     /// {@return a page of the list of streams}
     public CompletableFuture<ListStreamsResponse> listStreams(
             ListStreamsRequest request, CallAccess caller) {
-        return listings.run(
-                () -> new StreamListing(request, caller).read(node.partitions(), node.addresses()));
+        ListStreamsRequest parsed =
+                request.getWholeName()
+                        ? request
+                        : request.toBuilder()
+                                .setPrefix(PrefixParser.parse("prefix", request.getPrefix()))
+                                .build();
+        return listings.run(() -> {
+            StreamListing listing = new StreamListing(parsed, caller);
+            new ListingFreshness(readIndexes, settings.timeout()).await(parsed, node.partitions());
+            return listing.read(node.partitions(), node.addresses());
+        });
     }
 
     /// Repeats no request to a coordinator from now on.

@@ -75,12 +75,13 @@ public record Stamp(
                             .mapToInt(parent -> parent.published().history())
                             .max()
                             .orElse(0);
-            if (state.history() > accepted.getOrDefault(partition.id(), inherited)) {
+            int lost = state.historyOfLastLoss();
+            if (lost > accepted.getOrDefault(partition.id(), inherited)) {
                 losses.add(
                         new Loss(
                                 partition.id(),
                                 state.forks().stream()
-                                        .anyMatch(fork -> fork.newHistory() == state.history())));
+                                        .anyMatch(fork -> fork.newHistory() == lost)));
             }
             seen.put(partition.id(), partition);
         }

@@ -7,6 +7,7 @@ import io.ridgeline.runtime.cluster.PersistentNodeState;
 import io.ridgeline.runtime.config.NodeConfiguration;
 import io.ridgeline.runtime.layout.LayoutStore;
 import io.ridgeline.runtime.provider.ProviderKind;
+import io.ridgeline.runtime.time.CeilingStore;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.storage.Condition;
@@ -19,7 +20,7 @@ import io.ridgeline.spi.storage.StorageException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.UUID;
+import java.util.SplittableRandom;
 import java.util.function.Predicate;
 
 /// Repairs damage that a start cannot repair by itself. The node must not be running.
@@ -35,6 +36,7 @@ public final class StorageRepair {
     private final Predicate<PartitionId> restored;
     private final List<Finding> findings = new ArrayList<>();
     private int checked;
+    private long ceiling;
 
     /// The result of a repair, or of a dry run.
     ///
@@ -97,13 +99,19 @@ public final class StorageRepair {
         try (storage) {
             StorageRepair repair =
                     new StorageRepair(configuration.node(), dryRun, isCopy, restored);
-            return PersistentNodeState.storedRecord(storage, configuration.dataFolder())
-                    .map(record -> repair.run(storage, record))
-                    .orElseGet(() -> new Report(0, List.of()));
+            Report report =
+                    PersistentNodeState.storedRecord(storage, configuration.dataFolder())
+                            .map(record -> repair.run(storage, record))
+                            .orElseGet(() -> new Report(0, List.of()));
+            if (isCopy && !dryRun) {
+                new FolderIdentity(configuration.dataFolder()).renew();
+            }
+            return report;
         }
     }
 
     private Report run(EventStorage storage, ClusterRecord record) {
+        ceiling = CeilingStore.storedIn(storage).orElse(0L);
         for (int bucket = 0; bucket < record.buckets(); bucket++) {
             Set<PartitionId> sole = new LayoutStore(storage).unreplicated(record, self, bucket);
             LogBucket logs = storage.bucket(bucket, sole);
@@ -149,9 +157,9 @@ public final class StorageRepair {
     private void secureCopy(PartitionId partition, PartitionLog log, boolean isSole) {
         int history = log.state().hardState().history();
         if (!dryRun && isSole) {
-            history = RestoredCopy.fork(log, self, System.currentTimeMillis());
+            history = RestoredCopy.fork(log, self, System.currentTimeMillis(), ceiling, true);
         } else if (!dryRun) {
-            RestoredCopy.revokeVote(log, UUID.randomUUID());
+            RestoredCopy.revokeVote(log, new SplittableRandom());
         }
         Action action = isSole ? Action.FORKED : Action.VOTE_REVOKED;
         findings.add(new Finding(partition, action, 0, history, "restored from a copy"));

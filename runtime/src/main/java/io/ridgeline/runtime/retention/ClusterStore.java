@@ -1,5 +1,6 @@
 package io.ridgeline.runtime.retention;
 
+import io.ridgeline.api.forms.Prefixes;
 import io.ridgeline.api.v1.Filter;
 import io.ridgeline.api.v1.Tag;
 import io.ridgeline.engine.request.AppendResult;
@@ -37,6 +38,8 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -67,6 +70,11 @@ final class ClusterStore implements RetentionStore {
     private final IntConsumer onTrimmed;
     private long firstCommitMicros = Long.MAX_VALUE;
 
+    /// Whether any group existed at the last load.
+    private boolean hasGroups;
+
+    private @Nullable ReadSnapshot loaded;
+
     /// Every scan includes the events up to here; null until one needs it after a load.
     private @Nullable Long lastOrdinal;
 
@@ -89,13 +97,16 @@ final class ClusterStore implements RetentionStore {
     public Inputs load() {
         lastOrdinal = null;
         ReadSnapshot snapshot = new ReadSnapshot(reads);
+        loaded = snapshot;
         Collection<Partition> all = snapshot.allPartitions();
         RuleStore.Stored stored = rules.read(snapshot);
         Map<String, GroupSelection> selections = new HashMap<>();
+        SortedMap<String, GroupHold> holds = GroupHolds.load(groups);
+        hasGroups = !holds.isEmpty();
         return new Inputs(
                 stored.rules().forEngine(),
                 !rules.pauseReasons(stored, all).isEmpty(),
-                GroupHolds.load(groups),
+                holds,
                 stream -> new StoredStream(stream, snapshot, selections));
     }
 
@@ -150,7 +161,7 @@ final class ClusterStore implements RetentionStore {
     private static Filter withPrefix(String prefix) {
         return prefix.isEmpty()
                 ? Filter.getDefaultInstance()
-                : Filter.newBuilder().addStreamPrefixes(prefix).build();
+                : Filter.newBuilder().addStreamPrefixes(Prefixes.of(prefix)).build();
     }
 
     private Event eventOf(StoredEvent event, StreamKey stream) {
@@ -201,16 +212,27 @@ final class ClusterStore implements RetentionStore {
         return InternalAppend.submit(
                 context.partitions().ofKey(trim.stream().partitionKey()),
                 new Trim(trim.stream(), trim.lastVersion(), 0)
-                        .toTransaction(timeOrderedId(micros), micros),
+                        .toTransaction(kindOf(trim), timeOrderedId(micros), micros),
                 List.of(
                         new StreamCondition(
                                 MetadataHistory.streamOf(trim.stream()),
                                 Expectation.nextVersion(trim.nextMetadataVersion()))));
     }
 
+    /// The planner has checked only the events that readers see. A group may need earlier ones.
+    private Trim.Kind kindOf(PlannedTrim trim) {
+        if (!hasGroups) {
+            return Trim.Kind.PLAIN;
+        } else if (trim.ignoresGroups()) {
+            return Trim.Kind.FORCED;
+        }
+        InternalStreamReader log = Objects.requireNonNull(loaded).of(trim.stream());
+        return log.held().freedEnd() < log.firstVersion() ? Trim.Kind.HELD : Trim.Kind.RELEASE;
+    }
+
     /// {@return a UUID of version 7} A trim is kept for good, and such ids compress better than
     /// random ones.
-    private static UUID timeOrderedId(long micros) {
+    static UUID timeOrderedId(long micros) {
         long version = 0x7000;
         return new UUID(
                 (micros / 1_000) << 16 | version | (micros % 1_000),

@@ -2,6 +2,7 @@ package io.ridgeline.runtime.retention;
 
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.v1.GetGroupRequest;
+import io.ridgeline.api.v1.GroupChange;
 import io.ridgeline.api.v1.GroupMode;
 import io.ridgeline.api.v1.GroupStatus;
 import io.ridgeline.api.v1.ListGroupsRequest;
@@ -50,6 +51,16 @@ final class GroupHolds {
         return holds;
     }
 
+    /// Stores that a group loses the events of a stream from a version on. Blocks.
+    ///
+    /// @throws RefusedException if the groups have no leader
+    static void addGap(GroupService groups, String group, StreamKey stream, long version) {
+        String gap =
+                "a forced trim has deleted events that it had not handled, beginning with version %d of stream %s"
+                        .formatted(version, stream.stream());
+        GroupChange _ = ask((text, _) -> groups.addGap(group, text), gap);
+    }
+
     private static <Q, R> R ask(BiFunction<Q, CallAccess, CompletableFuture<R>> query, Q request) {
         try {
             return query.apply(request, CallAccess.NODE)
@@ -85,6 +96,7 @@ final class GroupHolds {
         return new GroupHold(
                 group.getName(),
                 ByteBuffer.wrap(GroupSelection.eventsAndMode(group.getDefinition()).toByteArray()),
+                GroupSelection.createdOrdinal(group.getCreatedMicros()),
                 isKnown ? group.getCheckpointOrdinal() : -1,
                 parked);
     }

@@ -135,7 +135,11 @@ final class MetadataWriter {
                 submit(
                         new Trim(stream, wanted.truncateBefore() - 1, 0)
                                 .toTransaction(
-                                        UUID.randomUUID(), context.time().clock().ownWallMicros()),
+                                        UnheldTrims.mayHaveGroups(snapshot)
+                                                ? Trim.Kind.HELD
+                                                : Trim.Kind.PLAIN,
+                                        UUID.randomUUID(),
+                                        context.time().clock().ownWallMicros()),
                         List.of());
             }
         } catch (RefusedException e) {

@@ -1,11 +1,11 @@
 package io.ridgeline.runtime.retention;
 
 import io.ridgeline.engine.retention.EventsBeyondLimits;
+import io.ridgeline.runtime.context.AgreedTime;
 import io.ridgeline.runtime.read.InternalStreamReader;
 import io.ridgeline.runtime.read.ReadService;
 import io.ridgeline.runtime.read.ReadSnapshot;
 import io.ridgeline.runtime.refusal.RefusedException;
-import io.ridgeline.runtime.time.AgreedTime;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.storage.Direction;
 import io.ridgeline.spi.storage.StorageException;

@@ -6,6 +6,7 @@ import io.ridgeline.engine.retention.RetentionLimits;
 import io.ridgeline.engine.retention.TrimPlanner.HeldEvent;
 import io.ridgeline.runtime.call.UnaryResponses;
 import io.ridgeline.runtime.config.RidgelineConfig;
+import io.ridgeline.runtime.context.AgreedTime;
 import io.ridgeline.runtime.context.NodeContext;
 import io.ridgeline.runtime.group.GroupService;
 import io.ridgeline.runtime.read.InternalStreamReader;
@@ -14,7 +15,7 @@ import io.ridgeline.runtime.read.ReadSnapshot;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.thread.TimerThread;
-import io.ridgeline.runtime.time.AgreedTime;
+import io.ridgeline.runtime.time.SharedClock;
 import io.ridgeline.spi.event.Ordinals;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Trim;
@@ -60,9 +61,11 @@ public final class RetentionLoop {
     private final RuleStore rules;
     private final AgreedTime time;
     private final TimerThread timer;
+    private final TrimReleaser releaser;
     private final LongAdder trims = new LongAdder();
     private volatile Map<HeldEvent, Wait> waits = Map.of();
     private volatile List<String> doubts = List.of();
+    private volatile long starredRules;
 
     /// The reason why the last round has failed, and the time of the first failure in a row.
     private volatile @Nullable Wait failure;
@@ -88,10 +91,12 @@ public final class RetentionLoop {
         this.rules = rules;
         this.time = time;
         timer = context.threads().timer("retention");
+        releaser = new TrimReleaser(context, reads, groups);
     }
 
     /// Begins the work in the background.
     public void start() {
+        releaser.start();
         context.threads()
                 .timer("retention-watch")
                 .repeat(Duration.ZERO, WATCH_INTERVAL, this::watch);
@@ -119,9 +124,9 @@ public final class RetentionLoop {
                 timer);
     }
 
-    /// {@return the groups that retention waits for}
+    /// {@return the groups that retention, or the freeing of trimmed events, waits for}
     public Collection<Wait> waitsForGroups() {
-        return waits.values();
+        return Stream.concat(waits.values().stream(), releaser.waits()).toList();
     }
 
     /// {@return the code of the error that keeps this node from enforcing the rules}
@@ -132,6 +137,11 @@ public final class RetentionLoop {
     /// {@return the reasons why retention waits for an operator} Only the node in charge has any.
     public List<String> doubts() {
         return doubts;
+    }
+
+    /// {@return the number of rules whose prefix ends with a `*`} Only the node in charge has any.
+    public long starredRules() {
+        return starredRules;
     }
 
     /// {@return the number of trims that this node has issued}
@@ -158,11 +168,12 @@ public final class RetentionLoop {
     private void watch() {
         try {
             RetentionClock.Reading _ = time.read(0);
-            List<String> found =
+            RuleStore.Stored stored =
                     isInCharge()
-                            ? doubtsAbout(
-                                    rules.read(InternalStreamReader.local(reads, RuleStore.KEY)))
-                            : List.of();
+                            ? rules.read(InternalStreamReader.local(reads, RuleStore.KEY))
+                            : null;
+            starredRules = stored == null ? 0 : stored.rules().starredCount();
+            List<String> found = stored == null ? List.of() : doubtsAbout(stored);
             if (!doubts.containsAll(found)) {
                 LOG.warnf(
                         "%s; check 'ridgeline retention list', and run 'ridgeline retention resume'",
@@ -240,7 +251,7 @@ public final class RetentionLoop {
         save(enforcer.progress());
         removeRulesOfDeletedStreams(stored.rules(), snapshot);
         if (!hasMore && now.equals(RetentionClock.Reading.UNKNOWN)) {
-            throw AgreedTime.noMajority("no event expires");
+            throw SharedClock.noMajority("no event expires");
         }
         return hasMore;
     }

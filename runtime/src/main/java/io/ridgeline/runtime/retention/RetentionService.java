@@ -1,6 +1,7 @@
 package io.ridgeline.runtime.retention;
 
 import io.grpc.Deadline;
+import io.ridgeline.api.forms.Prefixes;
 import io.ridgeline.api.v1.AppendResponse;
 import io.ridgeline.api.v1.ListRetentionRulesRequest;
 import io.ridgeline.api.v1.ListRetentionRulesResponse;
@@ -18,7 +19,9 @@ import io.ridgeline.runtime.append.message.AppendResponseWriter;
 import io.ridgeline.runtime.append.message.ParsedAppend;
 import io.ridgeline.runtime.call.BlockingCalls;
 import io.ridgeline.runtime.call.CallDeadlines;
+import io.ridgeline.runtime.cluster.PeerMessageType;
 import io.ridgeline.runtime.config.RidgelineConfig;
+import io.ridgeline.runtime.context.AgreedTime;
 import io.ridgeline.runtime.context.NodeContext;
 import io.ridgeline.runtime.group.GroupService;
 import io.ridgeline.runtime.read.InternalScans;
@@ -26,7 +29,7 @@ import io.ridgeline.runtime.read.ReadService;
 import io.ridgeline.runtime.read.ReadSnapshot;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
-import io.ridgeline.runtime.time.AgreedTime;
+import io.ridgeline.runtime.wire.PrefixParser;
 import io.ridgeline.runtime.wire.ProtoOutput;
 import io.ridgeline.spi.event.Ordinals;
 import io.ridgeline.spi.event.StreamKey;
@@ -34,6 +37,7 @@ import io.ridgeline.spi.storage.EventStorage;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -70,12 +74,7 @@ public final class RetentionService {
         this.appends = appends;
         this.groups = groups;
         store = new RuleStore(context, reads);
-        time =
-                new AgreedTime(
-                        "retention-clock",
-                        context.time().clock(),
-                        context.wallClock().isTrusted(),
-                        storage);
+        time = new AgreedTime("retention-clock", PeerMessageType.RETENTION_CLOCK, context, storage);
         loop = new RetentionLoop(context, reads, config, groups, store, time);
     }
 
@@ -89,6 +88,12 @@ public final class RetentionService {
             SetStreamMetadataRequest request, CallAccess caller) {
         ParsedAppend append = appends.parse(request.getAppend().toByteArray(), caller);
         return metadataCalls.run(() -> {
+            if (!append.isKeyGiven()) {
+                reads.names()
+                        .require(
+                                Objects.requireNonNull(append.transaction()).partitionKey(),
+                                caller);
+            }
             ProtoOutput out = new ProtoOutput(64);
             AppendResponseWriter.writeResponse(
                     out,
@@ -128,17 +133,18 @@ public final class RetentionService {
     /// Answers `SetRetentionRule`.
     public CompletableFuture<RetentionChange> set(
             SetRetentionRuleRequest request, CallAccess caller) {
-        RetentionRule rule = request.getRule();
+        RetentionRule given = request.getRule();
         if (!request.hasRule()) {
             throw RefusedException.invalid("rule", "is missing");
         }
-        RuleSet.requireValid(rule);
-        requireAccess(rule, caller);
+        RuleSet.requireValid(given);
+        requireAccess(given, caller);
         Deadline previewEnd = request.getDryRun() ? CallDeadlines.halfway(PREVIEW_TIME_MAX) : null;
         return calls.run(() -> {
             // Nodes of earlier releases would show the rules to readers, and cannot read in order
             // either.
             long _ = new InternalScans(reads).lastOrdinal();
+            RetentionRule rule = withBeginning(given, caller);
             return change(
                     rule,
                     rules -> rules.requireRoomFor(rules.with(rule), caller),
@@ -150,14 +156,32 @@ public final class RetentionService {
     /// Answers `RemoveRetentionRule`.
     public CompletableFuture<RetentionChange> remove(
             RemoveRetentionRuleRequest request, CallAccess caller) {
-        RetentionRule like =
+        RetentionRule given =
                 RetentionRule.newBuilder()
                         .setPrefix(request.getPrefix())
                         .setWholeName(request.getWholeName())
                         .build();
-        requireAccess(like, caller);
+        requireAccess(given, caller);
         Deadline previewEnd = request.getDryRun() ? CallDeadlines.halfway(PREVIEW_TIME_MAX) : null;
-        return calls.run(() -> change(like, rules -> rules.without(like), previewEnd, caller));
+        return calls.run(() -> {
+            RetentionRule like = withBeginning(given, caller);
+            return change(like, rules -> rules.without(like), previewEnd, caller);
+        });
+    }
+
+    /// {@return a rule with the beginning that its prefix stands for} A request that repeats the
+    /// prefix of a stored rule means that rule, even with a `*`. Blocks.
+    private RetentionRule withBeginning(RetentionRule given, CallAccess caller) {
+        String prefix = given.getPrefix();
+        if (given.getWholeName()
+                || Prefixes.of(prefix).equals(prefix)
+                || store.read(new ReadSnapshot(reads)).rules().find(given).isPresent()) {
+            return given;
+        }
+        RetentionRule parsed =
+                given.toBuilder().setPrefix(PrefixParser.parse("prefix", prefix)).build();
+        requireAccess(parsed, caller);
+        return parsed;
     }
 
     /// A user's prefix that covers a name covers all its continuations, too.

@@ -1,5 +1,6 @@
 package io.ridgeline.runtime.retention;
 
+import io.ridgeline.api.forms.Prefixes;
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.v1.RetentionRule;
 import io.ridgeline.api.v1.RetentionRuleStatus;
@@ -218,5 +219,13 @@ record RuleSet(List<RetentionRuleStatus> all) {
                                             .build();
                         })
                         .toList());
+    }
+
+    /// {@return the number of rules whose prefix ends with a `*`}
+    long starredCount() {
+        return rules().filter(rule -> !rule.getWholeName())
+                .map(RetentionRule::getPrefix)
+                .filter(Prefixes::hasStar)
+                .count();
     }
 }

@@ -43,7 +43,28 @@ final class RegistryCache {
 
     /// Keeps the copy up to date from now on.
     void startPolling() {
-        loader.repeat(Duration.ZERO, POLL_INTERVAL, () -> load(new CompletableFuture<>()));
+        loader.repeat(Duration.ZERO, POLL_INTERVAL, this::poll);
+    }
+
+    private void poll() {
+        if (failure != null || mayBeOutdated()) {
+            load(new CompletableFuture<>());
+        }
+    }
+
+    /// Any replica can tell, so an unchanged registry costs no round between the nodes.
+    private boolean mayBeOutdated() {
+        RegistryState known = state;
+        if (known == null) {
+            loadWithoutQuorum();
+            return state == null;
+        }
+        try {
+            RegistryPage page = source.apply(known.next(false));
+            return page.restarts() || !page.events().isEmpty();
+        } catch (RuntimeException _) {
+            return true;
+        }
     }
 
     /// {@return the copy; null before the first load}
@@ -97,7 +118,12 @@ final class RegistryCache {
                 loadWithoutQuorum();
             }
             failure = refusal;
-            if (++failures == FAILURES_UNTIL_WARNING && !loader.isStopped()) {
+            RegistryState known = state;
+            // A cluster that uses no schemas misses nothing.
+            if (known != null
+                    && known.hasSchemas()
+                    && ++failures == FAILURES_UNTIL_WARNING
+                    && !loader.isStopped()) {
                 LOG.warnf(
                         "%s; until then, this node uses the schemas that it knows",
                         refusal.message());

@@ -106,6 +106,11 @@ final class RegistryState {
         return (long) data.size() + EVENT_OVERHEAD_BYTES;
     }
 
+    /// {@return whether any type has a schema}
+    boolean hasSchemas() {
+        return !schemas.isEmpty();
+    }
+
     /// {@return the types that have schemas, sorted}
     List<String> types() {
         return schemas.keySet().stream().sorted().toList();

@@ -2,6 +2,7 @@ package io.ridgeline.runtime.schema;
 
 import com.google.protobuf.ByteString;
 import io.ridgeline.api.v1.ErrorCode;
+import io.ridgeline.engine.Protocol;
 import io.ridgeline.runtime.access.InternalStreams;
 import io.ridgeline.runtime.cluster.PeerMessageType;
 import io.ridgeline.runtime.context.NodeContext;
@@ -21,6 +22,7 @@ import io.ridgeline.spi.transport.Lane;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 /// The stream `$schemas`, which any node can read and append to. A node without a working replica
@@ -35,12 +37,18 @@ final class RegistryStream {
     private final Register register;
     private final NodeId self;
     private final ReadService reads;
+    private final Runnable onAnnounced;
     private final PeerRequests<RegistryPage> requests;
 
     /// Asked first, so that a node that hangs delays only one read.
     private volatile NodeId lastSource;
 
-    RegistryStream(NodeContext context, ReadService reads) {
+    /// Whether another node has answered that the upgrade is finished.
+    private volatile boolean isFinishedElsewhere;
+
+    /// @param onAnnounced loads a change that another node has [announced][#announce]; may block
+    RegistryStream(NodeContext context, ReadService reads, Runnable onAnnounced) {
+        this.onAnnounced = onAnnounced;
         register =
                 new Register(
                         context,
@@ -58,7 +66,37 @@ final class RegistryStream {
                         PeerMessageType.SCHEMAS,
                         Lane.BULK,
                         this::onRequest,
-                        (_, in) -> RegistryPage.decode(in));
+                        (_, in) -> decodeAnswer(in));
+    }
+
+    /// {@return whether no node can go back to a release that does not enforce schemas by default}
+    /// Does not block.
+    boolean isUpgradeFinished() {
+        return isFinishedElsewhere
+                || (register.context().hasPartitions()
+                        && register.partition().published().logVersion()
+                                >= Protocol.ENFORCED_SCHEMAS);
+    }
+
+    /// Has the other nodes load a change, and waits for those that answer. The rest find it when
+    /// they poll.
+    void announce(RegistryState changed) {
+        CompletableFuture.allOf(
+                        register.context().partitions().all().stream()
+                                .flatMap(partition -> partition.replicas().stream())
+                                .distinct()
+                                .filter(node -> !node.equals(self))
+                                .map(node ->
+                                        requests.ask(
+                                                node,
+                                                ANSWER_TIMEOUT,
+                                                out -> {
+                                                    changed.next(false).encode(out);
+                                                    out.u8(1);
+                                                }))
+                                .toArray(CompletableFuture[]::new))
+                .exceptionally(_ -> null)
+                .join();
     }
 
     /// {@return its end, with every change that was acknowledged before}
@@ -119,12 +157,27 @@ final class RegistryStream {
         }
     }
 
+    /// A request may be followed by a flag that makes it an announcement, and an answer by one for
+    /// [#isUpgradeFinished]. Release 0.5.0 sends neither, and ignores both.
     private PeerRequests.Answer onRequest(ByteReader in) {
         RegistryPage.Request request = RegistryPage.Request.decode(in);
+        boolean isAnnouncement = in.remaining() > 0 && in.flag();
         return out -> {
-            readHere(request).encode(out);
+            if (isAnnouncement) {
+                onAnnounced.run();
+            }
+            (isAnnouncement ? new RegistryPage(false, List.of()) : readHere(request)).encode(out);
+            out.u8(isUpgradeFinished() ? 1 : 0);
             return true;
         };
+    }
+
+    private RegistryPage decodeAnswer(ByteReader in) {
+        RegistryPage page = RegistryPage.decode(in);
+        if (in.remaining() > 0 && in.flag()) {
+            isFinishedElsewhere = true;
+        }
+        return page;
     }
 
     /// Appends an event with a version.

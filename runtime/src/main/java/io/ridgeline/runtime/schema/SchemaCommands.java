@@ -297,7 +297,7 @@ public record SchemaCommands(
                 newest().nextVersion() == after.nextVersion()
                         && stream.append(head.nextVersion(), eventType, data, head.next());
         if (isAppended) {
-            RegistryState _ = cache.refresh().exceptionally(_ -> after).join();
+            stream.announce(cache.refresh().exceptionally(_ -> after).join());
         }
         return isAppended;
     }

@@ -51,17 +51,24 @@ public final class SchemaRegistry {
     private volatile boolean isDamaged;
     private volatile SchemaFormats formats = new SchemaFormats(Map.of(), 0);
 
-    /// @param validation `off`, `warn` or `enforce`
+    /// @param validation `auto`, `off`, `warn` or `enforce`
     /// @param memory the memory for appends that wait for their check. The schemas that are being
     ///   registered may together be as large
     public SchemaRegistry(
             NodeContext context, ReadService reads, String validation, MemoryShare memory) {
         this.context = context;
         schemaHeapBytesMax = memory.limitBytes() / CHANGES_MAX;
-        stream = new RegistryStream(context, reads);
+        stream = new RegistryStream(context, reads, this::reload);
         cache = new RegistryCache(stream::read, context.threads());
         mode = SchemaValidator.Mode.valueOf(validation.toUpperCase(Locale.ROOT));
-        validator = new SchemaValidator(mode, cache, () -> formats, memory, context.threads());
+        validator =
+                new SchemaValidator(
+                        mode,
+                        stream::isUpgradeFinished,
+                        cache,
+                        () -> formats,
+                        memory,
+                        context.threads());
     }
 
     /// Creates all installed formats. Called once, before [#start].
@@ -92,6 +99,10 @@ public final class SchemaRegistry {
         if (mode != SchemaValidator.Mode.OFF) {
             cache.startPolling();
         }
+    }
+
+    private void reload() {
+        RegistryState _ = cache.refresh().exceptionally(_ -> RegistryState.EMPTY).join();
     }
 
     private void checkForDamage() {

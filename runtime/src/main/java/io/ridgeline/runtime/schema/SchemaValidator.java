@@ -5,6 +5,7 @@ import io.ridgeline.engine.request.Expectation;
 import io.ridgeline.engine.request.StreamCondition;
 import io.ridgeline.engine.request.SystemNames;
 import io.ridgeline.engine.timer.TimerSetting;
+import io.ridgeline.runtime.access.CallAccess;
 import io.ridgeline.runtime.append.AppendCheck;
 import io.ridgeline.runtime.append.message.ParsedAppend;
 import io.ridgeline.runtime.memory.MemoryShare;
@@ -19,10 +20,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jboss.logging.Logger;
@@ -42,12 +45,15 @@ public final class SchemaValidator implements AppendCheck {
 
     /// The values of `ridgeline.schema.validation`.
     enum Mode {
+        /// Like [#WARN] until the upgrade is finished, and then like [#ENFORCE].
+        AUTO,
         OFF,
         WARN,
         ENFORCE
     }
 
     private final Mode mode;
+    private final BooleanSupplier isUpgradeFinished;
     private final RegistryCache cache;
     private final Supplier<SchemaFormats> formats;
     private final MemoryShare memory;
@@ -57,12 +63,14 @@ public final class SchemaValidator implements AppendCheck {
 
     private final LongAdder mismatches = new LongAdder();
     private final LongAdder unchecked = new LongAdder();
+    private final Map<String, Long> mismatchesByType = new ConcurrentHashMap<>();
 
-    /// The time of the last log line for each type with schemas, and under "" for all others.
+    /// The time of the last log line for each type.
     private final Map<String, Long> loggedNanos = new HashMap<>();
 
     SchemaValidator(
             Mode mode,
+            BooleanSupplier isUpgradeFinished,
             RegistryCache cache,
             Supplier<SchemaFormats> formats,
             MemoryShare memory,
@@ -72,6 +80,7 @@ public final class SchemaValidator implements AppendCheck {
                         "schema",
                         Math.min(THREADS_MAX, Runtime.getRuntime().availableProcessors()));
         this.mode = mode;
+        this.isUpgradeFinished = isUpgradeFinished;
         this.cache = cache;
         this.formats = formats;
         this.memory = memory;
@@ -80,6 +89,15 @@ public final class SchemaValidator implements AppendCheck {
     /// {@return the number of events that did not match their schemas}
     public long mismatches() {
         return mismatches.sum();
+    }
+
+    /// {@return the mismatches of each type that finishing the upgrade would turn into errors}
+    public Map<String, Long> toleratedMismatches() {
+        return mode == Mode.AUTO && !enforces() ? Map.copyOf(mismatchesByType) : Map.of();
+    }
+
+    private boolean enforces() {
+        return mode == Mode.ENFORCE || (mode == Mode.AUTO && isUpgradeFinished.getAsBoolean());
     }
 
     /// {@return the number of events whose schema this node could not load or parse}
@@ -93,7 +111,8 @@ public final class SchemaValidator implements AppendCheck {
             return false;
         }
         RegistryState state = cache.state();
-        return anyEvent(appends, event -> state == null || hasSchema(state, event));
+        return (state == null || state.hasSchemas())
+                && anyEvent(appends, event -> state == null || hasSchema(state, event));
     }
 
     private static boolean anyEvent(List<ParsedAppend> appends, Predicate<Events> test) {
@@ -111,8 +130,9 @@ public final class SchemaValidator implements AppendCheck {
         return false;
     }
 
+    /// For a type without schemas, the id is the application's own.
     private static boolean hasSchema(RegistryState state, Events event) {
-        return event.schemaId() != 0 || !state.of(event.type()).isEmpty();
+        return !state.of(event.type()).isEmpty();
     }
 
     /// Events without an id come from producers that are older than the registry.
@@ -122,7 +142,8 @@ public final class SchemaValidator implements AppendCheck {
 
     /// Loads unknown schemas first.
     @Override
-    public CompletableFuture<List<ParsedAppend>> check(List<ParsedAppend> appends) {
+    public CompletableFuture<List<ParsedAppend>> check(
+            List<ParsedAppend> appends, CallAccess caller) {
         long bytes =
                 appends.stream()
                         .mapToLong(each -> (long) each.bytes() + APPEND_OVERHEAD_BYTES)
@@ -139,8 +160,9 @@ public final class SchemaValidator implements AppendCheck {
                                         hasSchema(cached, event)
                                                 && cached.find(event.type(), schemaIdOf(event))
                                                         == null);
-        // While the registry is unreachable, appends do not wait for it.
-        Refusal failure = cache.failure();
+        // While the registry is unreachable, appends do not wait for it. A node that has just
+        // started tries again, since its first attempt may have preceded its connections.
+        Refusal failure = cached == null ? null : cache.failure();
         CompletableFuture<?> loaded =
                 isComplete || failure != null
                         ? CompletableFuture.completedFuture(null)
@@ -187,7 +209,8 @@ public final class SchemaValidator implements AppendCheck {
                                 : findProblem(event, state, outage);
             } catch (RefusedException e) {
                 unchecked.increment();
-                if (mode == Mode.ENFORCE) {
+                // By default, types without a schema must not depend on the registry's partition.
+                if (state == null ? mode == Mode.ENFORCE : enforces()) {
                     return append.refusedWith(e.refusal());
                 }
                 continue;
@@ -195,11 +218,9 @@ public final class SchemaValidator implements AppendCheck {
             if (problem.isPresent()) {
                 Refusal mismatch = mismatch(event, problem.get());
                 mismatches.increment();
-                log(
-                        state == null || state.of(event.type()).isEmpty() ? "" : event.type(),
-                        event,
-                        mismatch);
-                if (mode == Mode.ENFORCE) {
+                mismatchesByType.merge(event.type(), 1L, Long::sum);
+                log(event, mismatch);
+                if (enforces()) {
                     return onlyAsRetry(append, transaction, mismatch);
                 }
             }
@@ -229,12 +250,12 @@ public final class SchemaValidator implements AppendCheck {
         } else if (outage != null) {
             throw new RefusedException(outage);
         }
-        int last = state.lastId(event.type());
+
         return Optional.of(
-                "names schema %s, but %s; register it with 'ridgeline schema register'"
+                "names schema %s, but the newest one is %d; register it with 'ridgeline schema register'"
                         .formatted(
                                 Integer.toUnsignedString(schemaIdOf(event)),
-                                last == 0 ? "the type has none" : "the newest one is " + last));
+                                state.lastId(event.type())));
     }
 
     private static Refusal mismatch(Events event, String problem) {
@@ -257,19 +278,17 @@ public final class SchemaValidator implements AppendCheck {
                 mismatch, new StreamCondition(empty, new Expectation.StreamExists()));
     }
 
-    private void log(String subject, Events event, Refusal mismatch) {
+    private void log(Events event, Refusal mismatch) {
         long now = System.nanoTime();
         synchronized (loggedNanos) {
-            Long last = loggedNanos.get(subject);
+            Long last = loggedNanos.get(event.type());
             if (last != null && now - last < LOG_INTERVAL_NANOS) {
                 return;
             }
-            loggedNanos.put(subject, now);
+            loggedNanos.put(event.type(), now);
         }
         LOG.warnf(
                 "%s an append to stream %s: %s (logged once a minute for each type)",
-                mode == Mode.ENFORCE ? "refusing" : "accepting",
-                event.stream(),
-                mismatch.message());
+                enforces() ? "refusing" : "accepting", event.stream(), mismatch.message());
     }
 }

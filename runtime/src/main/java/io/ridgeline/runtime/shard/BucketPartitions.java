@@ -109,6 +109,8 @@ final class BucketPartitions {
             partition.onLockOverdue(overdue.lock());
         } else if (event instanceof EngineEvent.TimerSet timer) {
             partition.onTimerSet(timer.lastSequence());
+        } else if (event instanceof EngineEvent.KeyedStreamBegun keyed) {
+            partition.onKeyedStream(keyed.stream());
         } else if (event instanceof EngineEvent.Begun) {
             begun.add(partition);
         } else if (event instanceof EngineEvent.BecameBlank

@@ -82,6 +82,7 @@ public sealed class Partition {
 
     private volatile @Nullable ClosedTime closed;
     private volatile long lastTimerSequence = -1;
+    private volatile Consumer<String> keyedStreams = _ -> {};
     private volatile ReadIndexResult.@Nullable Ready standingReadIndex;
 
     Partition(PartitionId id, ShardLoop loop, List<NodeId> replicas, @Nullable LogReader reader) {
@@ -275,6 +276,16 @@ public sealed class Partition {
 
     void onTimerSet(long sequence) {
         lastTimerSequence = sequence;
+    }
+
+    /// Sets the receiver of the names of new streams that have a partition key of their own. It
+    /// runs on the shard's thread. Called before the shard starts.
+    public void setKeyedStreamListener(Consumer<String> listener) {
+        keyedStreams = listener;
+    }
+
+    void onKeyedStream(String stream) {
+        keyedStreams.accept(stream);
     }
 
     /// {@return the node to which the engine will forward requests; null if unknown}

@@ -26,7 +26,6 @@ import io.ridgeline.runtime.group.member.MemberCall;
 import io.ridgeline.runtime.group.member.MemberClient;
 import io.ridgeline.runtime.rank.RankService;
 import io.ridgeline.runtime.rank.RankedEvents;
-import io.ridgeline.runtime.read.BoundsReading;
 import io.ridgeline.runtime.read.EventLookupReading;
 import io.ridgeline.runtime.read.EventReceiver;
 import io.ridgeline.runtime.read.EventsReading;
@@ -237,7 +236,9 @@ public final class Store {
                 "Read",
                 request.isOfOneKey(),
                 receiver,
-                (_, context) -> new EventsReading(request, context));
+                (_, context) ->
+                        node.reads()
+                                .checked(request, context, new EventsReading(request, context)));
     }
 
     /// Begins a read of a stream that has no metadata.
@@ -249,7 +250,12 @@ public final class Store {
                 "Read",
                 true,
                 receiver,
-                (_, context) -> new EventsReading(request, context, onMetadata));
+                (_, context) ->
+                        node.reads()
+                                .checked(
+                                        request,
+                                        context,
+                                        new EventsReading(request, context, onMetadata)));
     }
 
     /// {@return the versions of a stream that are within the limits of its metadata}
@@ -300,20 +306,26 @@ public final class Store {
                 SUBSCRIBE,
                 false,
                 receiver,
-                (task, context) ->
-                        node.subscriptions()
-                                .subscribe(
-                                        request,
-                                        events.apply(request),
-                                        context,
-                                        task,
-                                        () -> !receiver.isReady()));
+                (task, context) -> {
+                    ScanRequest scan = events.apply(request);
+                    return node.reads()
+                            .checked(
+                                    scan,
+                                    context,
+                                    node.subscriptions()
+                                            .subscribe(
+                                                    request,
+                                                    scan,
+                                                    context,
+                                                    task,
+                                                    () -> !receiver.isReady()));
+                });
     }
 
     /// Begins a lookup of the ends of a stream, key or partition, which has one notice.
     public ReadTask<?> bounds(GetBoundsRequest request, EventReceiver<GetBoundsResponse> receiver) {
         return start(
-                "GetBounds", true, receiver, (_, context) -> new BoundsReading(request, context));
+                "GetBounds", true, receiver, (_, context) -> node.reads().bounds(request, context));
     }
 
     /// Begins a lookup of one event.

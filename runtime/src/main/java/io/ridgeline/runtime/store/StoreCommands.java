@@ -41,6 +41,7 @@ public final class StoreCommands {
         add(ConsumerGroupsGrpc.getListParkedStreamsMethod(), groups::listParked);
         add(ConsumerGroupsGrpc.getAwaitGroupMethod(), groups::await);
         add(ConsumerGroupsGrpc.getAdvanceGroupMethod(), groups::advance);
+        add(ConsumerGroupsGrpc.getChangeGroupAccessMethod(), audit.audited(groups::changeAccess));
         add(ConsumerGroupsGrpc.getPauseGroupMethod(), audit.audited(groups::pause));
         add(ConsumerGroupsGrpc.getResumeGroupMethod(), audit.audited(groups::resume));
         add(ConsumerGroupsGrpc.getResetGroupMethod(), audit.audited(groups::reset));

@@ -18,6 +18,7 @@ import io.ridgeline.runtime.read.scan.ScanLane;
 import io.ridgeline.runtime.read.scan.ScanRequest;
 import io.ridgeline.runtime.read.scan.ScanSink;
 import io.ridgeline.runtime.read.scan.TrimmedEvents;
+import io.ridgeline.runtime.wire.PrefixParser;
 import io.ridgeline.runtime.wire.StoredEvent;
 import io.ridgeline.spi.PartitionId;
 import java.util.List;
@@ -74,7 +75,7 @@ final class Subscription implements Reading<SubscribeFrame>, ScanSink {
         pending = new PendingScan(events, context);
         trimmed =
                 request.getAll().getReportsTrimmed()
-                        ? new TrimmedEvents(EventFilter.of(request.getFilter()))
+                        ? new TrimmedEvents(EventFilter.of(PrefixParser.parse(request.getFilter())))
                         : null;
         checkpointEvents =
                 request.getCheckpointEvents() == 0

@@ -33,13 +33,18 @@ public final class CeilingStore {
     /// Reads the ceiling of the earlier runs.
     public synchronized void load(EventStorage opened) {
         storage = opened;
-        Optional<ByteBuffer> stored = opened.read(NAME);
-        saved = stored.map(value -> value.getLong(value.position())).orElse(0L);
+        Optional<Long> stored = storedIn(opened);
+        saved = stored.orElse(0L);
         if (stored.isEmpty()) {
             // A value that exists can be overwritten on a full disk, where backups must still work.
             isSaving = true;
             executor.execute(() -> save(opened, 0));
         }
+    }
+
+    /// {@return the ceiling in a storage; empty if it has none}
+    public static Optional<Long> storedIn(EventStorage storage) {
+        return storage.read(NAME).map(value -> value.getLong(value.position()));
     }
 
     /// {@return the ceiling that is durable; 0 if there is none}

@@ -9,7 +9,7 @@ import java.util.function.LongSupplier;
 /// A monotonic time in microseconds that continues while the machine sleeps, where Linux tells it.
 /// [System#nanoTime] stands still then, so that the sleep of a laptop looks like a jump of its
 /// clock. Not thread-safe.
-final class RunningTime {
+public final class RunningTime {
     private final Path uptime;
     private final LongSupplier nanoTime;
 
@@ -22,11 +22,11 @@ final class RunningTime {
         this.nanoTime = nanoTime;
     }
 
-    static RunningTime ofThisMachine() {
+    public static RunningTime ofThisMachine() {
         return new RunningTime(Path.of("/proc/uptime"), System::nanoTime);
     }
 
-    long micros() {
+    public long micros() {
         long awake = nanoTime.getAsLong() / 1_000;
         try {
             String seconds = Files.readString(uptime).split(" ", -1)[0];

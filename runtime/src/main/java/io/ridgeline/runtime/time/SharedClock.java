@@ -1,9 +1,11 @@
 package io.ridgeline.runtime.time;
 
+import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.engine.context.HybridClock;
 import io.ridgeline.engine.context.NodeClock;
 import io.ridgeline.engine.retention.RetentionClock;
 import io.ridgeline.runtime.cluster.ClusterLayout;
+import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.event.Ordinals;
 import java.util.ArrayList;
@@ -38,6 +40,13 @@ public final class SharedClock implements NodeClock {
         return layout == null ? 0 : layout.nodes().size();
     }
 
+    /// {@return the other nodes of the cluster}
+    public synchronized List<NodeId> peers() {
+        return layout == null
+                ? List.of()
+                : layout.nodes().stream().filter(node -> !node.equals(self)).toList();
+    }
+
     /// {@return the known wall clocks of the nodes, with this one's, in microseconds since 1970}
     public synchronized List<Long> walls() {
         List<Long> walls =
@@ -49,10 +58,21 @@ public final class SharedClock implements NodeClock {
     /// {@return the time at which a delay begins, in microseconds since 1970} No wrong clock of a
     /// minority puts it back.
     ///
-    /// @throws io.ridgeline.runtime.refusal.RefusedException if no majority agrees on the time
+    /// @throws RefusedException if no majority agrees on the time
     public synchronized long agreedMicros() {
         return RetentionClock.delayStart(walls(), nodes())
-                .orElseThrow(() -> AgreedTime.noMajority("no delay can begin"));
+                .orElseThrow(() -> noMajority("no delay can begin"));
+    }
+
+    /// {@return the error for work that needs the time of a majority}
+    ///
+    /// @param consequence such as `no event expires`
+    public static RefusedException noMajority(String consequence) {
+        return RefusedException.of(
+                ErrorCode.NOT_READY,
+                "no majority of the nodes agrees on the time, so "
+                        + consequence
+                        + "; start the missing nodes, or correct their clocks");
     }
 
     @Override

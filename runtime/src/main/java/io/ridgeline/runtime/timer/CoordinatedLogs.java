@@ -11,12 +11,16 @@ import io.ridgeline.runtime.shard.PartitionTable;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.Slots;
 import io.ridgeline.spi.event.StreamKey;
+import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.event.Trim;
 import io.ridgeline.spi.storage.Direction;
 import io.ridgeline.spi.storage.Entry;
+import io.ridgeline.spi.storage.EventLocation;
 import io.ridgeline.spi.storage.Selection;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
 
 /// The logs of a partition for one epoch in which this node coordinates it. All methods may block,
 /// and throw `RefusedException` or `StorageException`.
@@ -89,14 +93,22 @@ record CoordinatedLogs(PartitionTable table, Partition owner, PartitionView begi
     }
 
     @Override
-    public long nextVersion(StreamKey stream) {
-        return logsOf(stream).nextVersion(stream, owner.published().watermark().index());
+    public Optional<Transaction> transactionFrom(StreamKey stream, long version) {
+        return logsOf(stream)
+                .transactionFrom(stream, version, owner.published().watermark().index());
     }
 
     @Override
     public boolean isDeleted(StreamKey stream) {
         return logsOf(stream).firstVersion(stream, owner.published().watermark().index())
                 == Trim.DELETED;
+    }
+
+    @Override
+    public Optional<EventLocation> event(String partitionKey, UUID id) {
+        return logsOf(new StreamKey(partitionKey, partitionKey)).all().stream()
+                .flatMap(log -> ConfirmedLog.published(log).event(partitionKey, id).stream())
+                .findFirst();
     }
 
     private KeyPartitions logsOf(StreamKey stream) {

@@ -35,6 +35,7 @@ final class TimerListing {
     private final ListTimersRequest request;
     private final @Nullable StreamKey stream;
     private final ReadSnapshot snapshot;
+    private final PendingTimers pending;
     private final TimerView view;
     private final Deadline deadline;
     private final long atOrdinal;
@@ -51,6 +52,7 @@ final class TimerListing {
         this.request = request;
         this.stream = stream;
         this.snapshot = snapshot;
+        pending = new PendingTimers(snapshot);
         this.view = view;
         this.deadline = deadline;
         atOrdinal = ordinalOf(request);
@@ -114,7 +116,8 @@ final class TimerListing {
             List<Entry> page = log.select(selection, next, Direction.BACKWARD, PAGE_BYTES);
             for (Entry entry : page) {
                 for (TimerRecord timer : TimerRecord.allIn(entry).reversed()) {
-                    if (timer.sequence() <= next && isFull()) {
+                    if (timer.sequence() <= next
+                            && (isFull() || (timer.sequence() < from && deadline.isExpired()))) {
                         return timer.sequence();
                     } else if (timer.sequence() <= next && isListed(timer)) {
                         response.addTimers(view.describe(timer));
@@ -142,6 +145,6 @@ final class TimerListing {
         return (stream == null || stream.equals(timer.subject()))
                 && view.isVisible(timer)
                 && (!request.getOnlyDue() || view.isDue(timer))
-                && new PendingTimers(snapshot).wasPending(timer, atOrdinal);
+                && pending.wasPending(timer, atOrdinal);
     }
 }

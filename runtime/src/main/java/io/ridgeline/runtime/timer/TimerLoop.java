@@ -1,6 +1,7 @@
 package io.ridgeline.runtime.timer;
 
 import io.ridgeline.engine.Protocol;
+import io.ridgeline.engine.request.AppendResult;
 import io.ridgeline.engine.retention.RetentionClock;
 import io.ridgeline.engine.state.PartitionView;
 import io.ridgeline.engine.state.Role;
@@ -8,7 +9,9 @@ import io.ridgeline.engine.timer.TimerGate;
 import io.ridgeline.engine.timer.TimerScheduler;
 import io.ridgeline.runtime.append.InternalAppend;
 import io.ridgeline.runtime.call.UnaryResponses;
+import io.ridgeline.runtime.context.AgreedTime;
 import io.ridgeline.runtime.context.NodeContext;
+import io.ridgeline.runtime.memory.MemoryShare;
 import io.ridgeline.runtime.read.ReadService;
 import io.ridgeline.runtime.read.ReadSnapshot;
 import io.ridgeline.runtime.refusal.Refusal;
@@ -16,11 +19,9 @@ import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.shard.PartitionTable;
 import io.ridgeline.runtime.thread.TimerThread;
-import io.ridgeline.runtime.time.AgreedTime;
 import io.ridgeline.spi.storage.StorageException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -32,7 +33,9 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +50,9 @@ public final class TimerLoop {
     /// The number of timers that one round fires, in all partitions.
     private static final int WRITES_PER_ROUND = 256;
 
+    /// Timers stop firing while their unanswered writes have this part of the memory for appends.
+    private static final int APPEND_MEMORY_DIVISOR = 4;
+
     /// In a backlog, the loop rests this many times as long as a round and its writes have taken.
     private static final int REST_FACTOR = 2;
 
@@ -55,8 +61,8 @@ public final class TimerLoop {
     /// The share of the heap for the timers that are due soon, and the size of one.
     private static final int HEAP_SHARE = 32;
 
-    private static final int QUEUED_BYTES = 112;
-    private static final int QUEUED_MIN = 1_024;
+    private static final int QUEUED_BYTES = 152;
+    private static final int QUEUED_MIN = 4;
 
     /// The state of this node's timers.
     ///
@@ -94,6 +100,10 @@ public final class TimerLoop {
             return lineage.stream().map(log -> log.published().history()).toList();
         }
 
+        int loaded() {
+            return scheduler == null ? 0 : scheduler.loaded();
+        }
+
         boolean continuesIn(PartitionView state) {
             PartitionView begin = logs.begin();
             return isCoordinated(state)
@@ -107,6 +117,8 @@ public final class TimerLoop {
     private final ReadService reads;
     private final Resumptions resumptions;
     private final AgreedTime time;
+    private final MemoryShare appendMemory;
+    private final AtomicLong writingBytes = new AtomicLong();
     private final TimerThread thread;
     private final Queue<Runnable> results = new ConcurrentLinkedQueue<>();
     private final LongAdder fired = new LongAdder();
@@ -119,11 +131,20 @@ public final class TimerLoop {
     private long statusAtNanos = System.nanoTime();
     private int rounds;
 
-    TimerLoop(NodeContext context, ReadService reads, Resumptions resumptions, AgreedTime time) {
+    /// The limit for the queue of the scheduler whose turn it is.
+    private int queuedMax;
+
+    TimerLoop(
+            NodeContext context,
+            ReadService reads,
+            Resumptions resumptions,
+            AgreedTime time,
+            MemoryShare appendMemory) {
         this.context = context;
         this.reads = reads;
         this.resumptions = resumptions;
         this.time = time;
+        this.appendMemory = appendMemory;
         thread = context.threads().timer("timers");
     }
 
@@ -251,18 +272,22 @@ public final class TimerLoop {
         boolean hasMore = false;
         // Each partition comes first in turn, since the round may end before the others.
         Collections.rotate(active, rounds++ % active.size());
+        long loaded = active.stream().mapToLong(Term::loaded).sum();
         for (Term term : active) {
+            loaded -= term.loaded();
+            queuedMax = queueLimit(active.size(), loaded);
             try {
                 TimerGate gate = resumption.gate(table, term.lineage, now);
-                TimerScheduler scheduler = schedulerOf(term, gate, table.all());
+                TimerScheduler scheduler = schedulerOf(term, gate);
                 scheduler.step(
                         gate,
-                        WRITES_PER_ROUND - writes.size(),
+                        () -> writes.size() < WRITES_PER_ROUND && hasMemory(),
                         write -> writes.add(submit(term.logs.owner(), scheduler, write)));
                 hasMore |= scheduler.hasMore();
             } catch (RuntimeException e) {
                 meet(causeOf(e, before), before);
             }
+            loaded += term.loaded();
         }
         if (hasMore) {
             CompletableFuture.allOf(writes.toArray(CompletableFuture[]::new))
@@ -273,21 +298,26 @@ public final class TimerLoop {
         return hasMore && (!writes.isEmpty() || active.stream().noneMatch(TimerLoop::isWaiting));
     }
 
+    private boolean hasMemory() {
+        return writingBytes.get() < appendMemory.limitBytes() / APPEND_MEMORY_DIVISOR;
+    }
+
     private static boolean isWaiting(Term term) {
         return term.scheduler != null && term.scheduler.isWaiting();
     }
 
-    private TimerScheduler schedulerOf(Term term, TimerGate gate, Collection<Partition> all) {
+    /// Half of the memory is divided equally. The other half goes to the partitions that need it.
+    private static int queueLimit(int partitions, long loadedByOthers) {
+        long half = Runtime.getRuntime().maxMemory() / HEAP_SHARE / QUEUED_BYTES / 2;
+        return Math.clamp(
+                Math.max(half / partitions, half - loadedByOthers), QUEUED_MIN, Integer.MAX_VALUE);
+    }
+
+    private TimerScheduler schedulerOf(Term term, TimerGate gate) {
         if (term.scheduler == null) {
-            long open = all.stream().filter(each -> each.published().end() == null).count();
-            long queuedMax =
-                    Runtime.getRuntime().maxMemory()
-                            / HEAP_SHARE
-                            / QUEUED_BYTES
-                            / Math.max(1, open);
             TimerScheduler.Limits limits =
                     new TimerScheduler.Limits(
-                            Math.clamp(queuedMax, QUEUED_MIN, Integer.MAX_VALUE),
+                            () -> queuedMax,
                             WRITES_PER_ROUND,
                             64 << 10,
                             1_000,
@@ -299,13 +329,20 @@ public final class TimerLoop {
 
     private CompletableFuture<?> submit(
             Partition partition, TimerScheduler scheduler, TimerScheduler.Write write) {
+        long bytes = write.transaction().lengthBytes();
+        Consumer<AppendResult> onResult = write.onResult();
+        writingBytes.addAndGet(bytes);
+        appendMemory.take(bytes);
         return InternalAppend.submit(partition, write.transaction(), write.conditions())
-                .thenAccept(result ->
-                        results.add(() -> {
-                            long before = scheduler.fired();
-                            write.onResult().accept(result);
-                            fired.add(scheduler.fired() - before);
-                        }));
+                .thenAccept(result -> {
+                    appendMemory.release(bytes);
+                    writingBytes.addAndGet(-bytes);
+                    results.add(() -> {
+                        long before = scheduler.fired();
+                        onResult.accept(result);
+                        fired.add(scheduler.fired() - before);
+                    });
+                });
     }
 
     private void takeResults() {

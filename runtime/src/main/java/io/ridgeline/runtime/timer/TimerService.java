@@ -16,7 +16,10 @@ import io.ridgeline.runtime.append.AppendRefusals;
 import io.ridgeline.runtime.append.InternalAppend;
 import io.ridgeline.runtime.call.BlockingCalls;
 import io.ridgeline.runtime.call.CallDeadlines;
+import io.ridgeline.runtime.cluster.PeerMessageType;
+import io.ridgeline.runtime.context.AgreedTime;
 import io.ridgeline.runtime.context.NodeContext;
+import io.ridgeline.runtime.memory.MemoryShare;
 import io.ridgeline.runtime.read.InternalScans;
 import io.ridgeline.runtime.read.ReadService;
 import io.ridgeline.runtime.read.ReadSnapshot;
@@ -24,7 +27,7 @@ import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.refusal.Require;
 import io.ridgeline.runtime.register.Stamp;
 import io.ridgeline.runtime.shard.Partition;
-import io.ridgeline.runtime.time.AgreedTime;
+import io.ridgeline.runtime.time.SharedClock;
 import io.ridgeline.runtime.wire.Uuids;
 import io.ridgeline.spi.event.Ordinals;
 import io.ridgeline.spi.event.StreamKey;
@@ -52,17 +55,17 @@ public final class TimerService {
     private final BlockingCalls commands = new BlockingCalls("commands for timers", 64);
 
     /// @param storage throws [RefusedException] until the node runs
-    public TimerService(NodeContext context, ReadService reads, Supplier<EventStorage> storage) {
+    /// @param appendMemory counts the events of timers until they are stored
+    public TimerService(
+            NodeContext context,
+            ReadService reads,
+            Supplier<EventStorage> storage,
+            MemoryShare appendMemory) {
         this.context = context;
         this.reads = reads;
         resumptions = new Resumptions(context);
-        time =
-                new AgreedTime(
-                        "timer-clock",
-                        context.time().clock(),
-                        context.wallClock().isTrusted(),
-                        storage);
-        loop = new TimerLoop(context, reads, resumptions, time);
+        time = new AgreedTime("timer-clock", PeerMessageType.TIMER_CLOCK, context, storage);
+        loop = new TimerLoop(context, reads, resumptions, time, appendMemory);
     }
 
     /// {@return the work in the background}
@@ -86,11 +89,18 @@ public final class TimerService {
         Deadline deadline = CallDeadlines.halfway(LIST_TIME_MAX);
         return lists.run(() ->
                 Require.readable(() -> {
+                    requireKey(request.getStream(), request.getPartitionKey(), caller);
                     ReadSnapshot snapshot = new ReadSnapshot(reads);
                     return new TimerListing(
                                     request, stream, snapshot, view(snapshot, caller), deadline)
                             .list();
                 }));
+    }
+
+    private void requireKey(String stream, String partitionKey, CallAccess caller) {
+        if (!stream.isEmpty() && partitionKey.isEmpty()) {
+            reads.names().require(stream, caller);
+        }
     }
 
     private static StreamKey streamOf(String stream, String partitionKey, CallAccess caller) {
@@ -138,6 +148,7 @@ public final class TimerService {
                         : Uuids.parse("id", request.getId().asReadOnlyByteBuffer());
         return commands.run(() ->
                 Require.readable(() -> {
+                    requireKey(request.getStream(), request.getPartitionKey(), caller);
                     ReadSnapshot snapshot = new ReadSnapshot(reads);
                     TimerResponse.Builder response = TimerResponse.newBuilder();
                     TimerRecord timer =
@@ -179,7 +190,7 @@ public final class TimerService {
             Resumption before = resumptions.read(snapshot);
             RetentionClock.Reading now = time.read(before.stamp().acceptedMicros());
             if (now.equals(RetentionClock.Reading.UNKNOWN)) {
-                throw AgreedTime.noMajority("no timer fires");
+                throw SharedClock.noMajority("no timer fires");
             }
             List<String> doubts = before.doubts(context.partitions(), all, now);
             resumptions.append(

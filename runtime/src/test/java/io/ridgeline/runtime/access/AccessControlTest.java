@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -54,15 +55,23 @@ class AccessControlTest {
     }
 
     @Test
-    void tokensWithoutEncryptionAreReported() {
+    void beyondLoopbackLoginsNeedACertificateOrAMesh() {
         Path file = folder.resolve("users.properties");
         UserFile.addUser(file, "shop", "writer", null);
         Map<String, String> open =
                 Map.of("ridgeline.host", "0.0.0.0", "ridgeline.auth.users", file.toString());
-        assertThat(AccessControl.of(config(open)).warnings())
-                .singleElement()
-                .asString()
-                .contains("unencrypted");
+        assertThatThrownBy(() -> AccessControl.of(config(open)))
+                .isInstanceOf(ConfigurationException.class)
+                .hasMessageContainingAll("ridgeline.tls.certificate", "ridgeline.tls.mesh=true");
+        for (Map<String, String> remedy :
+                List.of(
+                        Map.of("ridgeline.tls.mesh", "true"),
+                        Map.of("ridgeline.tls.certificate", "node.p12"),
+                        Map.of("ridgeline.host", "::1"))) {
+            Map<String, String> settings = new HashMap<>(open);
+            settings.putAll(remedy);
+            assertThat(AccessControl.of(config(settings)).warnings()).isEmpty();
+        }
     }
 
     @Test

@@ -159,7 +159,8 @@ class CallFailureTest {
         }
 
         @Override
-        public CompletableFuture<List<ParsedAppend>> check(List<ParsedAppend> appends) {
+        public CompletableFuture<List<ParsedAppend>> check(
+                List<ParsedAppend> appends, CallAccess caller) {
             throw new AssertionError("unexpected check");
         }
     }

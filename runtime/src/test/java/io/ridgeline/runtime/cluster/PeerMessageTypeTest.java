@@ -25,6 +25,9 @@ class PeerMessageTypeTest {
                 .isEqualTo(
                         Map.ofEntries(
                                 Map.entry(0x42, "BUCKET_COPY"),
+                                Map.entry(0x4B, "STREAM_KEYS"),
+                                Map.entry(0x57, "TIMER_CLOCK"),
+                                Map.entry(0x58, "RETENTION_CLOCK"),
                                 Map.entry(0x43, "CLOCK"),
                                 Map.entry(0x45, "ERASURES"),
                                 Map.entry(0x4D, "HTTP_MEMBER"),

@@ -477,7 +477,7 @@ class PeersTest {
                                 + "0101"
                                 + "0000000000000000"
                                 + "00"
-                                + "03");
+                                + "07");
         assertThat(Hello.decode(encoded)).isEqualTo(hello("a", founding, null));
         assertThat(Hello.exchangesUsers(encoded)).isTrue();
         assertThat(Hello.answersProbes(encoded)).isTrue();

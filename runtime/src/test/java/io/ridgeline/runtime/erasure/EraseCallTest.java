@@ -70,7 +70,7 @@ class EraseCallTest {
         entries.add(Entry.of(PARTITION, new LogPosition(entries.size() + 1, 1), transaction));
     }
 
-    @SuppressWarnings("NullAway") // a dry run uses no eraser
+    @SuppressWarnings("NullAway") // a dry run with given logs uses no node and no eraser
     private EraseResponse preview(RequestCut cut) {
         Partition partition = QuietLoop.withLog(PARTITION, new Reader());
         PartitionTable table =
@@ -85,8 +85,8 @@ class EraseCallTest {
                         .setDryRun(true)
                         .build();
         Tally tally = new Tally(Deadline.after(1, TimeUnit.DAYS));
-        new EraseCall(request, List.of(log), cut, tally, _ -> null)
-                .run(Selector.of(request, CallAccess.UNLIMITED));
+        new EraseCall(request, CallAccess.UNLIMITED, null, null, tally, _ -> null)
+                .eraseEvents(List.of(log), cut);
         return tally.toResponse();
     }
 }

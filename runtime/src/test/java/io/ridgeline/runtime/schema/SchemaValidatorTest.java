@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import io.ridgeline.api.v1.AppendRequest;
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.v1.Schema;
+import io.ridgeline.runtime.access.CallAccess;
 import io.ridgeline.runtime.append.message.AppendLimits;
 import io.ridgeline.runtime.append.message.AppendRequestParser;
 import io.ridgeline.runtime.append.message.Arrival;
@@ -59,6 +60,7 @@ class SchemaValidatorTest {
     private final NodeThreads threads = new NodeThreads();
     private final RegistryCache cache = new RegistryCache(this::read, threads);
     private final MemoryShare memory = new MemoryShare(10_000);
+    private volatile boolean isUpgradeFinished = true;
     private volatile boolean hasQuorum = true;
     private volatile boolean hasReplica = true;
 
@@ -103,6 +105,7 @@ class SchemaValidatorTest {
     private SchemaValidator validator(SchemaValidator.Mode mode) {
         return new SchemaValidator(
                 mode,
+                () -> isUpgradeFinished,
                 cache,
                 () -> new SchemaFormats(Map.of("equality", EQUALITY), 1 << 20),
                 memory,
@@ -126,7 +129,11 @@ class SchemaValidatorTest {
     }
 
     private static String outcome(SchemaValidator validator, int schemaId, String data) {
-        ParsedAppend checked = validator.check(append("T", schemaId, data)).join().getFirst();
+        ParsedAppend checked =
+                validator
+                        .check(append("T", schemaId, data), CallAccess.UNLIMITED)
+                        .join()
+                        .getFirst();
         Refusal refusal = checked.mismatch() == null ? checked.refusal() : checked.mismatch();
         return refusal == null ? "accepted" : refusal.code().name();
     }
@@ -154,8 +161,36 @@ class SchemaValidatorTest {
                 .isTrue();
         RegistryState _ = cache.refresh().join();
         assertThat(enforcing.isNeeded(append("Other", 0, "x"))).isFalse();
-        assertThat(enforcing.isNeeded(append("Other", 1, "x"))).isTrue();
+        assertThat(enforcing.isNeeded(append("Other", 2, "x"))).as("an id of its own").isFalse();
         assertThat(enforcing.isNeeded(append("T", 0, "x"))).isTrue();
+    }
+
+    @Test
+    void byDefaultMismatchesAreCountedUntilTheUpgradeIsFinished() {
+        register("equality", 1, "one");
+        SchemaValidator validator = validator(SchemaValidator.Mode.AUTO);
+        isUpgradeFinished = false;
+        assertThat(outcome(validator, 1, "two")).isEqualTo("accepted");
+        assertThat(outcome(validator, 9, "one")).isEqualTo("accepted");
+        assertThat(validator.toleratedMismatches()).isEqualTo(Map.of("T", 2L));
+        assertThat(outcome(validator(SchemaValidator.Mode.ENFORCE), 1, "two"))
+                .isEqualTo("SCHEMA_MISMATCH");
+
+        isUpgradeFinished = true;
+        assertThat(outcome(validator, 1, "two")).isEqualTo("SCHEMA_MISMATCH");
+        assertThat(validator.toleratedMismatches()).isEmpty();
+    }
+
+    @Test
+    void byDefaultANodeThatHasNeverReachedTheRegistryTakesAppendsAndKeepsTrying() {
+        register("equality", 1, "one");
+        SchemaValidator validator = validator(SchemaValidator.Mode.AUTO);
+        hasReplica = false;
+        assertThat(outcome(validator, 1, "two")).isEqualTo("accepted");
+        assertThat(validator.unchecked()).isOne();
+
+        hasReplica = true;
+        assertThat(outcome(validator, 1, "two")).isEqualTo("SCHEMA_MISMATCH");
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.ridgeline.server.dev;
 
 import io.ridgeline.runtime.config.NodeConfiguration;
 import io.ridgeline.spi.config.ConfigFiles;
+import io.ridgeline.spi.config.PrivateFiles;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
@@ -122,7 +123,7 @@ record DevNode(
                         .append('\n');
         settings.forEach((key, value) ->
                 text.append(key).append('=').append(value.replace("\\", "\\\\")).append('\n'));
-        Files.createDirectories(folder);
+        PrivateFiles.folder(folder);
         Files.writeString(config(), text, StandardCharsets.UTF_8);
     }
 

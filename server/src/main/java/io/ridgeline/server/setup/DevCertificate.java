@@ -1,6 +1,7 @@
 package io.ridgeline.server.setup;
 
 import io.ridgeline.spi.config.ConfigurationException;
+import io.ridgeline.spi.config.PrivateFiles;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -45,7 +46,7 @@ public final class DevCertificate {
     /// @return the settings of nodes that use it
     public SortedMap<String, String> create() throws IOException {
         if (!Files.exists(authority)) {
-            Files.createDirectories(folder);
+            PrivateFiles.folder(folder);
             try {
                 issue(Instant.now());
             } catch (GeneralSecurityException e) {

@@ -177,6 +177,10 @@ public final class Checker implements DiskObserver {
         return log(partition).mayPromise(storageId);
     }
 
+    boolean isCopy(PartitionId partition, UUID storageId) {
+        return log(partition).isCopy(storageId);
+    }
+
     /// {@return the number of epochs of a partition that have begun}
     public int epochCount(PartitionId partition) {
         return log(partition).epochCount();

@@ -246,7 +246,11 @@ public final class KeyHistory {
                 return;
             }
             Trim trim = Trim.of(write.content);
-            require(firstVersion != Trim.DELETED, "tombstones are final", entry + " trims " + name);
+            // A release only frees the events that the tombstone has hidden (X9).
+            require(
+                    firstVersion != Trim.DELETED || Trim.kindOf(transaction) == Trim.Kind.RELEASE,
+                    "tombstones are final",
+                    entry + " trims " + name);
             firstVersion =
                     trim.isTombstone()
                             ? Trim.DELETED

@@ -1,5 +1,6 @@
 package io.ridgeline.simulation.checker;
 
+import io.ridgeline.engine.log.RestoredCopy;
 import io.ridgeline.engine.state.Fork;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.storage.Entry;
@@ -114,6 +115,11 @@ final class LogTree {
         return chosen.isEmpty() || named.contains(storageId);
     }
 
+    /// {@return whether a storage id is that of a copy of a replica that any configuration names}
+    boolean isCopy(UUID storageId) {
+        return named.stream().anyMatch(id -> RestoredCopy.descends(storageId, id));
+    }
+
     private @Nullable LogTreeEntry findByPrefixHash(long index, long prefixHash) {
         @Nullable LogTreeEntry at =
                 index == 0 || index > byIndex.size() ? null : byIndex.get((int) index - 1);
@@ -188,6 +194,12 @@ final class LogTree {
                     "node %d begins epoch %d of partition %s at index %d, but it began at index %d"
                             .formatted(
                                     node, start.epoch(), partition, start.index(), other.index()));
+        }
+        if (start.configuration != null
+                && start.configuration.isFork()
+                && !isChosen(start.configuration)) {
+            // The fork of copies gives up the entries that they lack once it is chosen.
+            return;
         }
         for (LogTreeEntry earlier : chosenDirectly.headMap(start.epoch()).values()) {
             requireContained(start, earlier);
@@ -312,7 +324,8 @@ final class LogTree {
 
     /// A recovery gives up the chosen entries that its replica lacks, but none before its fork.
     private void giveUpAfter(long index, Fork fork) {
-        if (events.sequenceEnd(index) <= fork.lastSequence()) {
+        boolean keepsAll = fork.isOfCopy() && index == chosen.size();
+        if (!keepsAll && events.sequenceEnd(index) <= fork.lastSequence()) {
             throw new Violation(
                     "recovery loses only events after the fork",
                     "partition %s: %s, but the histories share only %d events"

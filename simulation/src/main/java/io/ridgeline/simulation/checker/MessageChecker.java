@@ -1,5 +1,6 @@
 package io.ridgeline.simulation.checker;
 
+import io.ridgeline.engine.log.RestoredCopy;
 import io.ridgeline.engine.message.FrameReader;
 import io.ridgeline.engine.message.Message;
 import io.ridgeline.engine.message.PartitionMessage;
@@ -116,7 +117,12 @@ final class MessageChecker {
         // The first coordinator needs all replicas, and begins its epoch only if all of them are
         // blank.
         boolean first = firstTakeovers.contains(partition + "@" + promise.epoch());
-        if (id != null && !first && !checker.mayPromise(partition, id)) {
+        // A takeover by copies needs every replica with a log, too (H22).
+        int history = promise.header().history();
+        boolean isCopy =
+                history == checker.historyOf(partition) + RestoredCopy.HISTORY_STEP
+                        || (id != null && history > 0 && checker.isCopy(partition, id));
+        if (id != null && !first && !isCopy && !checker.mayPromise(partition, id)) {
             throw new Violation(
                     "only replicas without data loss promise",
                     "%s, partition %s: sent %s, but no confirmed configuration contains its storage id"

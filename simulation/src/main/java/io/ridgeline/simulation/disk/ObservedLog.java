@@ -97,6 +97,11 @@ final class ObservedLog implements PartitionLog {
     }
 
     @Override
+    public void changeStorageId(UUID storageId) {
+        log.changeStorageId(storageId);
+    }
+
+    @Override
     public void format() {
         log.format();
         nextDurable = 1;

@@ -220,6 +220,7 @@ public final class RetentionRun implements RetentionStore {
                     new GroupHold(
                             name,
                             ByteBuffer.allocate(0),
+                            -1,
                             checkpoint,
                             failed == null ? Map.of() : Map.of(failed.stream(), failed.ordinal())));
         }

@@ -1,15 +1,12 @@
 package io.ridgeline.simulation.scenario;
 
-import io.ridgeline.engine.log.RestoredCopy;
 import io.ridgeline.engine.message.Sync;
 import io.ridgeline.engine.message.Sync.PartitionSyncResponse;
 import io.ridgeline.engine.message.Takeover.TakeoverRequest;
 import io.ridgeline.engine.state.PartitionStatus.Degradation;
 import io.ridgeline.simulation.cluster.SimNode;
 import io.ridgeline.simulation.plan.SyncMode;
-import io.ridgeline.spi.PartitionId;
 import java.util.List;
-import java.util.UUID;
 
 /// Scenarios in which replicas lose data.
 final class DataLossScenarios {
@@ -47,11 +44,6 @@ final class DataLossScenarios {
                         List.of(),
                         new Scenario.Setup(3),
                         DataLossScenarios::oldImage),
-                new Scenario(
-                        "H20: a declared copy and a replica that is behind are left",
-                        List.of("RESTORED_COPY_IS_BLANK"),
-                        new Scenario.Setup(3),
-                        DataLossScenarios::declaredCopy),
                 new Scenario(
                         "C12: the last acknowledged entry is damaged",
                         List.of("DISK_ONLY_TORN_IS_CUT"),
@@ -171,36 +163,6 @@ final class DataLossScenarios {
         driver.run(1);
         driver.appendAcknowledged(a);
         driver.run(5);
-    }
-
-    /// A and B acknowledge X without C. A fails, and B starts from an image without X, which the
-    /// operator has declared. B and C must not elect a coordinator, and B votes again once A is
-    /// back.
-    private static void declaredCopy(ScenarioDriver driver) {
-        SimNode a = driver.startAll();
-        SimNode b = driver.otherThan(a);
-        SimNode c = driver.otherThan(a, b);
-        driver.appendAcknowledged(a);
-        driver.run(2);
-        b.storage().takeImage();
-        PartitionId partition = driver.cluster().partitions().getFirst();
-        // Otherwise, the copy would simply be formatted.
-        ScenarioDriver.require(
-                b.storage().savedWatermark(partition) > 0, "watermarks are saved", "B has none");
-        driver.isolate(c);
-        driver.appendAcknowledged(a);
-        driver.crash(a);
-        driver.crash(b);
-        b.storage().restoreImage();
-        RestoredCopy.revokeVote(b.storage().open().open(partition), new UUID(20, 1));
-        b.storage().sync();
-        b.storage().onProcessEnd();
-        driver.start(b);
-        driver.heal();
-        driver.run(15);
-        driver.start(a);
-        driver.appendAcknowledged(driver.awaitCoordinator());
-        driver.await("readmission", 30, () -> driver.isVoter(b));
     }
 
     /// A bit flips in the last entry that B has acknowledged, and A fails. B must not vote without

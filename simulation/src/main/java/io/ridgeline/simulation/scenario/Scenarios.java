@@ -10,6 +10,7 @@ public final class Scenarios {
     /// {@return all scenarios}
     public static List<Scenario> all() {
         List<Scenario> all = new ArrayList<>(DataLossScenarios.all());
+        all.addAll(CopiedDataScenarios.all());
         all.addAll(BucketCopyScenarios.all());
         all.addAll(TakeoverScenarios.all());
         all.addAll(MessageScenarios.all());

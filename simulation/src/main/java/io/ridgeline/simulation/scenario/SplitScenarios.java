@@ -98,7 +98,8 @@ final class SplitScenarios {
                 scenario(
                         "X6: a tombstone reaches the ancestors, the children and transactions",
                         SplitScenarios::tombstone,
-                        "TOMBSTONE_INCLUDES_ANCESTORS"),
+                        "TOMBSTONE_INCLUDES_ANCESTORS",
+                        "RELEASE_PASSES_TOMBSTONE"),
                 scenario(
                         "E7: retries, conditions and trims after two splits and a merge",
                         SplitScenarios::generations,
@@ -284,8 +285,14 @@ final class SplitScenarios {
         expect(
                 Appended.class,
                 b,
-                x.write(Trim.tombstone(x.stream()).toTransaction(new UUID(1, 1), 0)));
+                x.write(
+                        Trim.tombstone(x.stream())
+                                .toTransaction(Trim.Kind.HELD, new UUID(1, 1), 0)));
         finish(children);
+        // Only an ancestor has the tombstone so far. The release copies it to the newest log.
+        expect(AppendResult.StreamDeleted.class, c, x.write(client.event(x)));
+        Trim all = new Trim(x.stream(), Trim.DELETED - 1, 0);
+        expect(Appended.class, b, x.write(all.toTransaction(Trim.Kind.RELEASE, new UUID(1, 2), 0)));
         expect(AppendResult.StreamDeleted.class, c, x.write(client.event(x)));
         driver.<TransactionResult>awaitAnswer(
                 TransactionResult.Failed.class,

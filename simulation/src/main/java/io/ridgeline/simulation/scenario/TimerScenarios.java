@@ -18,10 +18,11 @@ final class TimerScenarios {
     static List<Scenario> all() {
         return List.of(
                 new Scenario(
-                        "J1 to J8: timers under faults, splits and wrong clocks",
+                        "J1 to J10: timers under faults, splits and wrong clocks",
                         List.of(
                                 "TIMER_DELAY_OF_MAJORITY",
                                 "TIMER_DISTRUSTS_JUMPS",
+                                "TIMER_FINDS_LATER_ONES",
                                 "TIMER_FIRES_IF_PENDING",
                                 "TIMER_FOLLOWS_LOG",
                                 "TIMER_HIDDEN_FROM_QUERIES",
@@ -34,6 +35,7 @@ final class TimerScenarios {
                                 "TIMER_RESUMES",
                                 "TIMER_STAYS_PAUSED",
                                 "TIMER_SURVIVES_DAMAGE",
+                                "TIMER_SURVIVES_TAKEN_ID",
                                 "TIMER_WAITS_FOR_ITS_TIME"),
                         new Scenario.Setup(1),
                         driver -> {

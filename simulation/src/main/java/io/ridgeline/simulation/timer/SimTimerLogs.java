@@ -12,11 +12,14 @@ import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.event.Trim;
 import io.ridgeline.spi.storage.Direction;
 import io.ridgeline.spi.storage.Entry;
+import io.ridgeline.spi.storage.EventLocation;
 import io.ridgeline.spi.storage.LogReader;
 import io.ridgeline.spi.storage.Selection;
 import io.ridgeline.spi.storage.StorageException;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -92,23 +95,27 @@ record SimTimerLogs(
     }
 
     @Override
-    public long nextVersion(StreamKey stream) {
+    public Optional<Transaction> transactionFrom(StreamKey stream, long version) {
         if (isDamaged.test(stream.partitionKey())) {
             throw new StorageException(StorageException.Kind.DAMAGED, "cannot look up " + stream);
         }
         return logs().flatMap(log ->
-                        reader(log).stream(stream, Long.MAX_VALUE, Direction.BACKWARD, end(log), 1)
+                        reader(log).stream(stream, version, Direction.FORWARD, end(log), 1)
                                 .stream())
                 .map(Entry::transaction)
-                .mapToLong(last -> last.nextVersion(last.streams().indexOf(stream)))
-                .max()
-                .orElse(0);
+                .findFirst();
     }
 
     @Override
     public boolean isDeleted(StreamKey stream) {
         return logs().anyMatch(log ->
                 reader(log).firstVersions(Set.of(stream), end(log)).containsValue(Trim.DELETED));
+    }
+
+    @Override
+    public Optional<EventLocation> event(String partitionKey, UUID id) {
+        return logs().flatMap(log -> reader(log).event(partitionKey, id, end(log)).stream())
+                .findFirst();
     }
 
     private Stream<PartitionId> logs() {

@@ -29,9 +29,6 @@ import java.util.function.Predicate;
 final class TimerNode {
     private static final long SECOND = 1_000_000_000;
 
-    /// The timers in a page, and in the last transaction that begins in it.
-    private static final int PAGE_TIMERS_MAX = 16;
-
     private record Term(long epoch, TimerScheduler scheduler) {}
 
     private final SimCluster cluster;
@@ -116,9 +113,8 @@ final class TimerNode {
                 term = new Term(epoch, new TimerScheduler(logs, limits, gate));
                 terms.put(partition, term);
             }
-            term.scheduler.step(gate, limits.writesMax(), write -> write(partition, write));
-            if (term.scheduler.loaded()
-                    > limits.queuedMax() + limits.writesMax() + 2 * PAGE_TIMERS_MAX) {
+            term.scheduler.step(gate, () -> true, write -> write(partition, write));
+            if (term.scheduler.loaded() > limits.queuedMax().getAsInt() + limits.writesMax()) {
                 throw new Violation("memory is bounded", term.scheduler.loaded() + " timers");
             }
         } catch (StorageException _) {

@@ -23,6 +23,7 @@ import io.ridgeline.spi.event.Slots;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.event.Trim;
+import io.ridgeline.spi.storage.Entry;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -74,9 +75,10 @@ public final class TimerRun {
         this.cluster = cluster;
         random = cluster.split("timers", 0);
         liveness = new LivenessChecker(cluster, new ClientRequests(cluster));
+        int queuedMax = random.chance(0.5) ? 4 : 1_000;
         TimerScheduler.Limits limits =
                 new TimerScheduler.Limits(
-                        random.chance(0.5) ? 4 : 1_000,
+                        () -> queuedMax,
                         random.between(2, 8),
                         400,
                         random.between(1, 8),
@@ -98,7 +100,30 @@ public final class TimerRun {
                 .lineage()
                 .delegate(
                         key -> key.contains(KEY_MARK) || key.startsWith(ProgressRecords.STREAM),
-                        checker::onChosen);
+                        this::onChosen);
+    }
+
+    /// A writer takes the id of the event of some timers.
+    private void onChosen(Entry entry) {
+        checker.onChosen(entry);
+        for (TimerRecord timer : TimerRecord.allIn(entry)) {
+            String key = timer.records().partitionKey();
+            if (timer.id().hashCode() % 16 == 0) {
+                NewEvent thief =
+                        new NewEvent(
+                                timer.eventId(), key, "placed", "", 0, 0, List.of(), EMPTY, EMPTY);
+                TimerNode node = nodes.getFirst();
+                cluster.queue()
+                        .after(
+                                0,
+                                () ->
+                                        node.submit(
+                                                cluster.partitionsOf(key, node.node()).getLast(),
+                                                Transaction.of(key, List.of(thief)),
+                                                List.of(),
+                                                _ -> {}));
+            }
+        }
     }
 
     private boolean isLocked(String key) {

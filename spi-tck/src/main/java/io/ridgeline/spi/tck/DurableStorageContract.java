@@ -8,7 +8,10 @@ import io.ridgeline.spi.Incarnation;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.config.ConfigurationException;
+import io.ridgeline.spi.event.Events;
+import io.ridgeline.spi.event.Query;
 import io.ridgeline.spi.event.StreamKey;
+import io.ridgeline.spi.event.Trim;
 import io.ridgeline.spi.storage.Condition;
 import io.ridgeline.spi.storage.Direction;
 import io.ridgeline.spi.storage.Entry;
@@ -17,6 +20,7 @@ import io.ridgeline.spi.storage.HardState;
 import io.ridgeline.spi.storage.LogBucket;
 import io.ridgeline.spi.storage.LogPosition;
 import io.ridgeline.spi.storage.PartitionLog;
+import io.ridgeline.spi.storage.Selection;
 import io.ridgeline.spi.storage.StorageException.Kind;
 import io.ridgeline.spi.storage.StreamEntries;
 import io.ridgeline.spi.storage.VerificationReport;
@@ -157,6 +161,55 @@ public abstract class DurableStorageContract extends EventStorageContract {
             assertThat(search(List.of(), List.of(COMMON), -1).sequences())
                     .contains(0L, 3L, 452L, 599L);
             assertThat(log.state().condition()).isEqualTo(new Condition.Clean());
+        }
+
+        @Test
+        void keepsHeldEventsUntilTheirRelease() throws Exception {
+            assumeTrue(purgesTrimmedEvents(), "the storage keeps trimmed events");
+            StreamKey stream = new StreamKey(KEY, "s");
+            for (int i = 0; i < 200; i++) {
+                // The events of a segment that stay are mixed with those that go.
+                appendEvents(
+                        KEY, 3, place -> event(place == 0 ? "held" : "s", "T", List.of(), 400));
+            }
+            log.append(
+                    TestEntries.trim(
+                            log, P, 1, Trim.Kind.FORCED, new StreamKey(KEY, "held"), 199, 200));
+            log.append(TestEntries.trim(log, P, 1, Trim.Kind.HELD, stream, 349, 350));
+            log.append(TestEntries.trim(log, P, 1, Trim.Kind.RELEASE, stream, 300, 350));
+            log.append(TestEntries.trim(log, P, 1, Trim.Kind.HELD, stream, 399, 400));
+            confirmAll();
+            bucket.sync();
+            long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
+            while (all().stream().filter(Entry::isPurged).count() < 130) {
+                assertThat(System.nanoTime() - deadline).as("time to purge").isNegative();
+                maintain();
+                Thread.sleep(5);
+            }
+            storage.close();
+            open();
+            for (Entry entry : all()) {
+                for (Events event = entry.transaction().events(); event.next(); ) {
+                    assertThat(
+                                    !event.isPurged()
+                                            || (event.stream().equals("s")
+                                                    && event.version() <= 300))
+                            .as(
+                                    "version %d of %s is intact or released",
+                                    event.version(), event.stream())
+                            .isTrue();
+                }
+            }
+            Selection held =
+                    new Selection(
+                            List.of(),
+                            new Query(
+                                    List.of(
+                                            new Query.Item(
+                                                    List.of(), List.of(Trim.Kind.HELD.tag())))));
+            assertThat(log.reader().select(held, 0, Direction.FORWARD, 204, 1 << 20))
+                    .map(Entry::index)
+                    .contains(202L, 204L);
         }
 
         @Test
@@ -516,6 +569,22 @@ public abstract class DurableStorageContract extends EventStorageContract {
             reopen();
             assertThat(log.state().watermark().index()).isBetween(0L, 4L);
             assertThat(log.state().condition()).isEqualTo(new Condition.Clean());
+        }
+
+        @Test
+        void aReplicaWithAnotherStorageIdKeepsEverythingElse() {
+            append("s");
+            confirmAll();
+            Entry unconfirmed = append("s");
+            log.saveHardState(PROMISE);
+            bucket.sync();
+            UUID next = new UUID(20, 1);
+            log.changeStorageId(next);
+            bucket.sync();
+            reopen();
+            assertThat(log.state().storageId()).isEqualTo(next);
+            assertThat(log.state().hardState()).isEqualTo(PROMISE);
+            assertThat(log.state().last()).isEqualTo(unconfirmed.position());
         }
 
         @Test

@@ -68,9 +68,24 @@ public final class TestEntries {
             long epoch,
             StreamKey stream,
             long firstVersion) {
+        return trim(log, partition, epoch, Trim.Kind.PLAIN, stream, firstVersion - 1, firstVersion);
+    }
+
+    /// {@return an entry with a trim of any kind, which can be appended to a log next}
+    ///
+    /// @param lastVersion the last version that it asks for
+    /// @param firstVersion its result
+    public static Entry trim(
+            PartitionLog log,
+            PartitionId partition,
+            long epoch,
+            Trim.Kind kind,
+            StreamKey stream,
+            long lastVersion,
+            long firstVersion) {
         long sequence = log.state().nextSequence();
         Transaction transaction =
-                new Trim(stream, firstVersion - 1, 0).toTransaction(new UUID(epoch, sequence), 0);
+                new Trim(stream, lastVersion, 0).toTransaction(kind, new UUID(epoch, sequence), 0);
         transaction.assign(sequence, new long[] {log.lastVersion(Trim.streamOf(stream)) + 1});
         Trim.assign(transaction, firstVersion);
         return Entry.of(

@@ -101,6 +101,6 @@ public record Erasure(int history, long number, long lastIndex, SortedMap<Long, 
             out.uuid(event.getValue());
             previous = event.getKey();
         }
-        return FORM.toTransaction(id, createdMicros, out.finish());
+        return FORM.toTransaction(Trim.Kind.PLAIN, id, createdMicros, out.finish());
     }
 }

@@ -3,6 +3,7 @@ package io.ridgeline.spi.event;
 import io.ridgeline.spi.codec.MalformedDataException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Locale;
 import java.util.UUID;
 
 /// A request to delete the oldest events of a stream.
@@ -14,6 +15,8 @@ import java.util.UUID;
 ///
 /// A *tombstone* is a trim whose first version is [#DELETED]. Nothing is written to its stream
 /// afterwards.
+///
+/// Readers lose the events at once. The [Kind] of a trim decides when their space may be freed.
 ///
 /// @param stream the stream to trim
 /// @param lastVersion the last version to delete, from 0; may be beyond the end
@@ -28,6 +31,28 @@ public record Trim(StreamKey stream, long lastVersion, long keepLast) {
     static final int REQUEST_BYTES = 2 * Long.BYTES;
 
     private static final String STREAM_PREFIX = TYPE + "/";
+
+    /// The effect of a trim on the content of its events. All but [#PLAIN] are marked with a tag.
+    public enum Kind {
+        /// Frees all events below the first version.
+        PLAIN,
+        /// Frees nothing. Consumer groups that are older than the trim still get its events.
+        HELD,
+        /// Like [#HELD], but its release does not wait for any group.
+        FORCED,
+        /// Frees the events up to its own last version, also after a tombstone.
+        RELEASE;
+
+        /// {@return the tag of such a trim, by which the indexes find it}
+        public Tag tag() {
+            return new Tag(TYPE, name().toLowerCase(Locale.ROOT));
+        }
+
+        /// {@return whether the content of the events must stay until a [#RELEASE]}
+        public boolean holds() {
+            return this == HELD || this == FORCED;
+        }
+    }
 
     /// {@return a request to delete all events of a stream, and to close it for good}
     public static Trim tombstone(StreamKey stream) {
@@ -65,6 +90,31 @@ public record Trim(StreamKey stream, long lastVersion, long keepLast) {
         return event(transaction).data().getLong();
     }
 
+    /// {@return the kind of the trim in a transaction}
+    ///
+    /// @throws MalformedDataException if the transaction is not a valid trim
+    public static Kind kindOf(Transaction transaction) {
+        List<Tag> tags = event(transaction).tags();
+        for (Kind kind : Kind.values()) {
+            if (!tags.isEmpty() && tags.contains(kind.tag())) {
+                return kind;
+            }
+        }
+        return Kind.PLAIN;
+    }
+
+    /// {@return the version below which the trim in a transaction lets a storage purge events}
+    ///
+    /// @throws MalformedDataException if the transaction is not a valid trim
+    public static long freedEnd(Transaction transaction) {
+        return switch (kindOf(transaction)) {
+            case PLAIN -> firstVersion(transaction);
+            case HELD, FORCED -> 0;
+            case RELEASE ->
+                    Math.min(firstVersion(transaction) - 1, of(transaction).lastVersion()) + 1;
+        };
+    }
+
     /// Sets the result of a trim, before an entry is created from its transaction.
     public static void assign(Transaction transaction, long firstVersion) {
         transaction.payload().putLong(event(transaction).dataPosition(), firstVersion);
@@ -90,11 +140,16 @@ public record Trim(StreamKey stream, long lastVersion, long keepLast) {
     /// @param id the idempotency key
     /// @param createdMicros the time of the request, in microseconds since 1970
     public Transaction toTransaction(UUID id, long createdMicros) {
-        return toTransaction(id, createdMicros, ByteBuffer.allocate(0));
+        return toTransaction(Kind.PLAIN, id, createdMicros);
+    }
+
+    /// {@return the same for a trim of any kind}
+    public Transaction toTransaction(Kind kind, UUID id, long createdMicros) {
+        return toTransaction(kind, id, createdMicros, ByteBuffer.allocate(0));
     }
 
     /// @param rest follows the request in the metadata
-    Transaction toTransaction(UUID id, long createdMicros, ByteBuffer rest) {
+    Transaction toTransaction(Kind kind, UUID id, long createdMicros, ByteBuffer rest) {
         ByteBuffer request =
                 ByteBuffer.allocate(REQUEST_BYTES + rest.remaining())
                         .putLong(lastVersion)
@@ -111,7 +166,7 @@ public record Trim(StreamKey stream, long lastVersion, long keepLast) {
                                 "",
                                 createdMicros,
                                 0,
-                                List.of(),
+                                kind == Kind.PLAIN ? List.of() : List.of(kind.tag()),
                                 request,
                                 ByteBuffer.allocate(Long.BYTES))));
     }

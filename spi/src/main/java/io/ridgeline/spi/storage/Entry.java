@@ -92,7 +92,8 @@ public final class Entry {
     /// Frees the space of trimmed events: replaces their tags, metadata and data by a digest. The
     /// result stands for this entry everywhere, also in catch-up and repair.
     ///
-    /// @param isTrimmed selects events; it may accept only those that a confirmed trim has deleted
+    /// @param isTrimmed selects events; it may accept only those that a confirmed trim has
+    ///   [freed][io.ridgeline.spi.event.Trim#freedEnd]
     /// @return a shorter entry; this one if no space can be freed
     public Entry purge(Predicate<Events> isTrimmed) {
         if (kind != EntryKind.TRANSACTION) {

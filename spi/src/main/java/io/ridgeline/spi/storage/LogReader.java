@@ -185,7 +185,7 @@ public interface LogReader {
     }
 
     /// Looks up the last [Trim] of some streams. The other queries ignore trims: their callers hide
-    /// the deleted events.
+    /// the deleted events. A storage may purge only those that a trim has [freed][Trim#freedEnd].
     ///
     /// @param lastIndex the last index, inclusive
     /// @return the first version that remains, for each of the streams that has a trim

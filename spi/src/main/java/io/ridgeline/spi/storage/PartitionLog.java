@@ -58,6 +58,14 @@ public interface PartitionLog {
         throw new UnsupportedOperationException("this storage does not support offline repairs");
     }
 
+    /// Gives the replica another storage id, and keeps everything else. Durable with the next sync.
+    /// The server calls it when its data may be an older copy.
+    ///
+    /// @throws UnsupportedOperationException if the storage supports neither this nor [#restore]
+    default void changeStorageId(UUID storageId) {
+        restore(storageId, state().hardState());
+    }
+
     /// Makes the replica blank: removes all entries and the hard state, and creates a new storage
     /// id. Durable with the next sync. The disk space is freed later, by [LogBucket#maintain].
     ///

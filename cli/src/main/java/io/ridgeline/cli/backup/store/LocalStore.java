@@ -1,5 +1,6 @@
 package io.ridgeline.cli.backup.store;
 
+import io.ridgeline.spi.config.PrivateFiles;
 import java.io.Closeable;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -10,12 +11,13 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// A folder in the file system. A new one is open to its owner alone.
+/// A folder in the file system. A new one, and the subfolders with backups in any one, are open to
+/// their owner alone.
 public final class LocalStore implements BackupStore {
     private final Path root;
 
@@ -29,9 +31,13 @@ public final class LocalStore implements BackupStore {
         if (!Files.isDirectory(root)) {
             // Fails with the reason if something else is in its place.
             var _ = list("");
-            Files.createDirectories(root);
-            Files.setPosixFilePermissions(root, PosixFilePermissions.fromString("rwx------"));
+            PrivateFiles.folder(root);
             sync("..");
+        }
+        for (String name : list("")) {
+            if (name.matches("backup-[0-9]+")) {
+                PrivateFiles.restrict(root.resolve(name));
+            }
         }
         FileChannel file =
                 FileChannel.open(
@@ -70,7 +76,9 @@ public final class LocalStore implements BackupStore {
     @Override
     public void write(String path, byte[] content) throws IOException {
         Path temporary = root.resolve(path + ".tmp");
-        Files.createDirectories(temporary.getParent());
+        if (path.contains("/")) {
+            PrivateFiles.folder(Objects.requireNonNull(temporary.getParent()));
+        }
         try (FileOutputStream file = new FileOutputStream(temporary.toFile())) {
             file.write(content);
             file.getFD().sync();

@@ -2,6 +2,7 @@ package io.ridgeline.engine.group.leader;
 
 import io.ridgeline.engine.group.Assignment;
 import io.ridgeline.engine.group.Attempts;
+import io.ridgeline.engine.group.GroupAccess;
 import io.ridgeline.engine.group.GroupSettings;
 import io.ridgeline.engine.group.ParkedStream;
 import io.ridgeline.engine.group.ReplayMarks;
@@ -69,6 +70,8 @@ public final class Group {
     boolean usesOrigin = true;
 
     String pauseReason = "";
+    String gap = "";
+    GroupAccess access = GroupAccess.OPEN;
     long revision;
     long replayUntil = -1;
     ReplayMarks replays = ReplayMarks.NONE;
@@ -126,7 +129,7 @@ public final class Group {
         return name;
     }
 
-    /// {@return a number that no earlier group of this name had}
+    /// {@return the time of its creation in microseconds, which no earlier group of this name had}
     public long id() {
         return id;
     }
@@ -161,6 +164,28 @@ public final class Group {
     /// {@return the reason for a pause; empty if there is none}
     public String pauseReason() {
         return pauseReason;
+    }
+
+    /// {@return the first loss of events that no operator has accepted; empty if there is none}
+    public String gap() {
+        return gap;
+    }
+
+    /// Stores a loss of events (X10).
+    ///
+    /// @param description empty to accept all losses so far
+    public void setGap(String description) {
+        gap = description;
+        revise();
+    }
+
+    public GroupAccess access() {
+        return access;
+    }
+
+    public void setAccess(GroupAccess changed) {
+        access = changed;
+        revise();
     }
 
     /// {@return whether it has as many parked streams as it may (G7)}

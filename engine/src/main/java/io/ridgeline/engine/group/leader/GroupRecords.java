@@ -1,6 +1,7 @@
 package io.ridgeline.engine.group.leader;
 
 import io.ridgeline.engine.group.Attempts;
+import io.ridgeline.engine.group.GroupAccess;
 import io.ridgeline.engine.group.GroupCodec;
 import io.ridgeline.engine.group.GroupSettings;
 import io.ridgeline.engine.group.ParkedStream;
@@ -30,8 +31,8 @@ final class GroupRecords {
 
     private GroupRecords() {}
 
-    /// Writes the settings, the members and their ranges. Three further fields follow unless they
-    /// have their defaults.
+    /// Writes the settings, the members and their ranges. Further fields follow unless they have
+    /// their defaults.
     static void writeGroup(Group group, ByteWriter out) {
         int start = begin(GROUP, group.name(), out);
         out.varint(group.id());
@@ -55,7 +56,8 @@ final class GroupRecords {
                     out.u64(range.owner);
                     out.varint(range.generation);
                 });
-        boolean hasReplays = !group.replays.equals(ReplayMarks.NONE);
+        boolean hasGap = !group.gap.isEmpty() || !group.access.isOpen();
+        boolean hasReplays = !group.replays.equals(ReplayMarks.NONE) || hasGap;
         if (!group.skipped.isEmpty() || !group.usesOrigin || hasReplays) {
             GroupCodec.list(group.skipped, out, (ordinal, _) -> out.varint(ordinal));
         }
@@ -64,6 +66,13 @@ final class GroupRecords {
         }
         if (hasReplays) {
             GroupCodec.replays(group.replays, group.settings, out);
+        }
+        if (hasGap) {
+            out.string(group.gap);
+        }
+        if (!group.access.isOpen()) {
+            out.string(group.access.owner());
+            out.strings(group.access.grants());
         }
         out.endSized(start);
     }
@@ -188,6 +197,9 @@ final class GroupRecords {
         group.skipped = in.remaining() > 0 ? GroupCodec.list(in, ByteReader::size) : List.of();
         group.usesOrigin = in.remaining() == 0 || in.flag();
         group.replays = GroupCodec.replays(settings, in);
+        group.gap = in.remaining() > 0 ? in.string() : "";
+        group.access =
+                in.remaining() > 0 ? new GroupAccess(in.string(), in.strings()) : GroupAccess.OPEN;
         return group;
     }
 

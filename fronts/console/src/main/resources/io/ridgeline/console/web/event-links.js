@@ -1,5 +1,6 @@
 // The addresses of streams and events.
 import { html } from './template.js';
+import { visibleName } from './format.js';
 import { link } from './widgets.js';
 
 /** @typedef {{stream: string, partitionKey: string}} Stream */
@@ -16,7 +17,7 @@ export const streamParameters = ({ stream, partitionKey }) => ({ stream, key: pa
  */
 export function streamLink(stream) {
   const parameters = streamParameters(stream);
-  return html`<a href=${link('events', parameters)}>${stream.stream}</a> ${parameters.key && html`<small>key ${parameters.key}</small>`}`;
+  return html`<a href=${link('events', parameters)}>${visibleName(stream.stream)}</a> ${parameters.key && html`<small>key ${visibleName(parameters.key)}</small>`}`;
 }
 
 /**

@@ -9,6 +9,9 @@ export const compact = (value) => value.toLocaleString('en', { notation: 'compac
 export const partitionName = (number) => (number === SYSTEM_PARTITION ? 'system' : String(number));
 export const sentence = (text) => text.charAt(0).toUpperCase() + text.slice(1);
 
+/** Returns the name of a stream or key with a mark for each space at its end. */
+export const visibleName = (name) => name.replace(/\s+$/, (spaces) => '␣'.repeat(spaces.length));
+
 /** Returns the local time as 2026-12-24 18:00:00, which is the format of this locale. */
 export const time = (instant) => new Date(instant).toLocaleString('sv');
 

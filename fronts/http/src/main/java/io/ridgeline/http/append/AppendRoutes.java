@@ -52,7 +52,13 @@ public final class AppendRoutes {
                 new Route(
                         HttpMethod.DELETE,
                         "/v1/streams/{stream}",
-                        List.of("expect", "partitionKey", "upToVersion", "keepLast", "tombstone"),
+                        List.of(
+                                "expect",
+                                "partitionKey",
+                                "upToVersion",
+                                "keepLast",
+                                "tombstone",
+                                "force"),
                         this::delete),
                 new Route(
                         HttpMethod.PUT,
@@ -126,6 +132,7 @@ public final class AppendRoutes {
                 Trim.newBuilder()
                         .setId(Ids.encode(transaction.nextId(target.partitionKey())))
                         .setStream(target.stream())
+                        .setForce(parameters.isChosen("force", "false", "true"))
                         .setKeepLast(parameters.number("keepLast").orElse(0L));
         parameters.number("upToVersion").ifPresent(trim::setUpToVersion);
         if (parameters.isChosen("tombstone", "false", "true")) {
@@ -134,12 +141,9 @@ public final class AppendRoutes {
         // A wrong name or key must not pass for a deletion. A tombstone also closes an unused name.
         boolean mustExist = !trim.hasTombstone() && Conditions.areAbsent(exchange);
         if (mustExist) {
-            transaction
-                    .part(target.partitionKey())
-                    .clearConditions()
-                    .addConditions(Conditions.exists(target));
+            transaction.part(target).clearConditions().addConditions(Conditions.exists(target));
         }
-        transaction.part(target.partitionKey()).setTrim(trim);
+        transaction.part(target).setTrim(trim);
         // An option that was put into the body by mistake must not turn into the deletion of
         // everything.
         return exchange.body(RequestBody.Limit.SMALL, ByteBuf::isReadable)

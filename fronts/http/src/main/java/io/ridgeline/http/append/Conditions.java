@@ -33,7 +33,7 @@ final class Conditions {
     /// Adds the conditions that the URL and the headers of a request have for its stream.
     static void addOfStream(Exchange exchange, StreamAddress target, Transaction transaction) {
         Consumer<AppendCondition> add =
-                condition -> transaction.part(target.partitionKey()).addConditions(condition);
+                condition -> transaction.part(target).addConditions(condition);
         if (areInHeaders(exchange)) {
             exchange.parameters().refuse("together with If-Match or If-None-Match", "expect");
         }
@@ -70,7 +70,7 @@ final class Conditions {
         LongConsumer expect =
                 version ->
                         transaction
-                                .part(target.partitionKey())
+                                .part(target)
                                 .addConditions(
                                         expect(IF_MATCH, target.stream(), Long.toString(version)));
         if (versions.size() == 1) {
@@ -129,10 +129,7 @@ final class Conditions {
                     () -> json.invalid("expected stream and expect, or partitionKey and query");
             String stream = fields.text("stream").orElseThrow(incomplete);
             transaction
-                    .part(
-                            fields.text("partitionKey")
-                                    .filter(key -> !key.isEmpty())
-                                    .orElse(StreamAddress.defaultKey(stream)))
+                    .part(StreamAddress.of(stream, fields.text("partitionKey")))
                     .addConditions(
                             expect(
                                     "expect",

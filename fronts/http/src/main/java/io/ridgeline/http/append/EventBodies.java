@@ -26,10 +26,12 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Receives the bodies with events, and adds their content to a [Transaction].
@@ -46,7 +48,6 @@ final class EventBodies {
     private static final int OVERHEAD_BYTES = 256 << 10;
 
     private static final int BUFFER_BYTES_MAX = 8 << 10;
-    private static final int ARRAY_CHARS_MAX = 256 << 10;
     private static final int ATTRIBUTES_MAX = 256;
 
     private final AppendLimits limits;
@@ -128,14 +129,20 @@ final class EventBodies {
             for (InputEvent event = source.next(); event != null; event = source.next()) {
                 if (target != null
                         && source instanceof EventParser
-                        && !addressOf(event).equals(target)) {
+                        && !(event.stream().equals(target.stream())
+                                && event.partitionKey().equals(target.partitionKey()))) {
                     throw Problem.invalid(
                             "body",
                             "line %d: the event has the stream '%s' and the partition key '%s', which differ from those in the URL; post it to /v1/events"
                                     .formatted(
                                             event.number(), event.stream(), event.partitionKey()));
                 }
-                add(transaction, target == null ? addressOf(event) : target, event.event());
+                add(
+                        transaction,
+                        target == null
+                                ? addressOf(event, source instanceof EventParser, transaction)
+                                : target,
+                        event.event());
             }
         }
     }
@@ -148,30 +155,41 @@ final class EventBodies {
     }
 
     private void addObject(ByteBuf body, Transaction transaction) throws IOException {
-        Map<String, JsonValue> arrays = new HashMap<>();
+        Map<String, List<JsonValue>> arrays = new HashMap<>();
         try (JsonSource source = parser(body, null, transaction)) {
             source.readObject(
                     "events",
-                    event -> add(transaction, addressOf(event), event.event()),
-                    (name, json) -> {
-                        if (!name.equals("conditions") && !name.equals("timers")) {
+                    event -> add(transaction, addressOf(event, true, transaction), event.event()),
+                    name -> receiverOf(name, arrays));
+        }
+        arrays.getOrDefault("conditions", List.of())
+                .forEach(each -> Conditions.add(each, transaction));
+        arrays.getOrDefault("timers", List.of())
+                .forEach(each -> TimerBodies.add(each, transaction));
+    }
+
+    /// {@return the receiver of the elements of a field} It stops at the limit that the store has
+    /// for them.
+    private Consumer<String> receiverOf(String name, Map<String, List<JsonValue>> arrays) {
+        int countMax =
+                switch (name) {
+                    case "conditions" -> AppendLimits.CONDITIONS_MAX;
+                    case "timers" -> limits.transactionEventsMax();
+                    default ->
                             throw Problem.invalid(
                                     name,
                                     "is not a known field; there are events, conditions, timers");
-                        } else if (arrays.containsKey(name)) {
-                            throw Problem.invalid(name, "appears twice");
-                        } else if (json.length() > ARRAY_CHARS_MAX) {
-                            throw tooLarge(name, "more than " + ARRAY_CHARS_MAX + " characters");
-                        }
-                        arrays.put(name, JsonValue.parse(name, json.equals("null") ? "[]" : json));
-                    });
+                };
+        List<JsonValue> elements = new ArrayList<>();
+        if (arrays.put(name, elements) != null) {
+            throw Problem.invalid(name, "appears twice");
         }
-        elements(arrays.get("conditions")).forEach(each -> Conditions.add(each, transaction));
-        elements(arrays.get("timers")).forEach(each -> TimerBodies.add(each, transaction));
-    }
-
-    private static List<JsonValue> elements(@Nullable JsonValue array) {
-        return array == null ? List.of() : array.elements();
+        return json -> {
+            if (elements.size() == countMax) {
+                throw tooLarge(name, "more than " + countMax + " items");
+            }
+            elements.add(JsonValue.parse(name + "[" + elements.size() + "]", json));
+        };
     }
 
     private JsonSource parser(ByteBuf body, @Nullable StreamAddress target, Transaction transaction)
@@ -183,8 +201,14 @@ final class EventBodies {
                 new Defaults(target, transaction));
     }
 
-    private static StreamAddress addressOf(InputEvent event) {
-        return new StreamAddress(event.stream(), event.partitionKey());
+    /// @param usesDefaults whether the event's parser has told the transaction of a missing key
+    private static StreamAddress addressOf(
+            InputEvent event, boolean usesDefaults, Transaction transaction) {
+        String key = event.partitionKey();
+        boolean isGiven =
+                !key.equals(StreamAddress.defaultKey(event.stream()))
+                        || (usesDefaults && !transaction.hasDefaultKey(key));
+        return new StreamAddress(event.stream(), key, isGiven);
     }
 
     private InputLimits inputLimits(ByteBuf body) {
@@ -239,7 +263,7 @@ final class EventBodies {
 
         @Override
         public String partitionKey(String stream) {
-            return target == null ? StreamAddress.defaultKey(stream) : target.partitionKey();
+            return target == null ? transaction.defaultKey(stream) : target.partitionKey();
         }
 
         @Override

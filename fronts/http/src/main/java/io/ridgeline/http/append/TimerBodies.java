@@ -41,12 +41,7 @@ final class TimerBodies {
     static void add(JsonValue json, Transaction transaction) {
         JsonValue.Fields fields = fields(json, "stream", "partitionKey", "name", "id", "cancel");
         String stream = required(json, fields, "stream");
-        StreamAddress target =
-                new StreamAddress(
-                        stream,
-                        fields.text("partitionKey")
-                                .filter(key -> !key.isEmpty())
-                                .orElse(StreamAddress.defaultKey(stream)));
+        StreamAddress target = StreamAddress.of(stream, fields.text("partitionKey"));
         TimerChange.Builder change = change(fields, required(json, fields, "name"));
         if (fields.get("cancel").map(JsonValue::flag).orElse(false)) {
             for (String name : OF_NEW_TIMER) {

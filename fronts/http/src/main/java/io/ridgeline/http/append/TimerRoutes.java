@@ -44,7 +44,7 @@ public final class TimerRoutes {
         ListTimersRequest request =
                 ListTimersRequest.newBuilder()
                         .setStream(target.stream())
-                        .setPartitionKey(target.partitionKey())
+                        .setPartitionKey(target.givenKey())
                         .setPageToken(exchange.parameters().text("pageToken").orElse(""))
                         .setLimit(
                                 exchange.parameters()

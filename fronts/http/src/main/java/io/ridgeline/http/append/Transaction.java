@@ -26,9 +26,11 @@ import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.trace.TraceHeaders;
 import io.vertx.core.Future;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Supplier;
@@ -42,6 +44,10 @@ final class Transaction {
     private final RequestIds ids;
     private final Map<String, AppendRequest.Builder> parts = new LinkedHashMap<>();
     private final List<UUID> eventIds = new ArrayList<>();
+
+    /// The partition keys that the parser has supplied for events without one.
+    private final Set<String> defaultKeys = new HashSet<>();
+
     private Supplier<Future<?>> preparation = Future::succeededFuture;
     private boolean hasTimers;
 
@@ -109,6 +115,26 @@ final class Transaction {
                 partitionKey, key -> AppendRequest.newBuilder().setPartitionKey(key));
     }
 
+    /// {@return the partition key for an event of the body that has none}
+    String defaultKey(String stream) {
+        String key = StreamAddress.defaultKey(stream);
+        defaultKeys.add(key);
+        return key;
+    }
+
+    /// {@return whether [#defaultKey] has returned a key}
+    boolean hasDefaultKey(String key) {
+        return defaultKeys.contains(key);
+    }
+
+    /// {@return the part to which something is added for a stream} Its key counts as given once
+    /// anything in the request has named it.
+    AppendRequest.Builder part(StreamAddress target) {
+        boolean isNew = !parts.containsKey(target.partitionKey());
+        AppendRequest.Builder part = part(target.partitionKey());
+        return part.setIsDefaultKey(!target.isKeyGiven() && (isNew || part.getIsDefaultKey()));
+    }
+
     void add(StreamAddress target, EventData event) {
         NewEvent.Builder message =
                 NewEvent.newBuilder()
@@ -124,7 +150,7 @@ final class Transaction {
                 .forEach(tag ->
                         message.addTags(Tag.newBuilder().setKey(tag.key()).setValue(tag.value())));
         event.created().ifPresent(time -> message.setCreatedMicros(Micros.of(time)));
-        part(target.partitionKey()).addEvents(message.build());
+        part(target).addEvents(message.build());
         eventIds.add(event.id());
         if (cloudEvents != null) {
             cloudEvents.add(target.partitionKey(), message.build());
@@ -134,7 +160,7 @@ final class Transaction {
     /// Adds a timer, after all events. Beside events, the store derives a missing id from theirs,
     /// so a request that is safe to repeat stays so.
     void add(StreamAddress target, TimerChange.Builder timer) {
-        AppendRequest.Builder part = part(target.partitionKey());
+        AppendRequest.Builder part = part(target);
         if (part.getTimersCount() == 0) {
             part.addConditionsBuilder()
                     .setTimersSupported(AppendCondition.TimersSupported.getDefaultInstance());

@@ -34,7 +34,7 @@ public final class ErasureRoutes {
 
     /// Not an error, since the repeat of an erasure finds nothing either.
     private static final String NO_MATCH_WARNING =
-            "299 ridgeline \"nothing matches, or it is erased already; check the selection and its partitionKey\"";
+            "299 ridgeline \"nothing has this tag, or it is erased already\"";
 
     private ErasureRoutes() {}
 
@@ -60,7 +60,7 @@ public final class ErasureRoutes {
     }
 
     private static void answer(Exchange exchange, EraseRequest request, EraseResult result) {
-        if (result.events() == 0 && !result.isLowerBound()) {
+        if (request.hasTag() && result.events() == 0 && !result.isLowerBound()) {
             exchange.reply().header("Warning", NO_MATCH_WARNING);
         }
         exchange.reply().send(200, ErasureJson.result(result, request.getDryRun()));

@@ -19,7 +19,8 @@ import java.util.Optional;
 /// A valid JSON value from a request. It is taken apart only on demand and within limits, so no
 /// input needs much more memory than its text. A value of the wrong kind causes a [Problem].
 public final class JsonValue {
-    private static final int ITEMS_MAX = 1_000;
+    /// The most that any list in a request can have: the tags of an event at their highest limit.
+    private static final int ITEMS_MAX = 1_024;
 
     private final String path;
     private final String json;

@@ -21,7 +21,6 @@ import io.ridgeline.http.exchange.Route;
 import io.ridgeline.http.exchange.StreamedResponse;
 import io.ridgeline.http.selection.Filters;
 import io.ridgeline.http.selection.Places;
-import io.ridgeline.http.selection.PrefixWarning;
 import io.ridgeline.runtime.context.NodeContext;
 import io.ridgeline.runtime.memory.MemoryShare;
 import io.ridgeline.runtime.refusal.Refusal;
@@ -74,9 +73,7 @@ public final class GroupRoutes {
                 .compose(body -> {
                     CreateGroupRequest.Builder request = definition(body).setGroup(group);
                     mustExist.ifPresent(request::setExpectExisting);
-                    PrefixWarning.add(
-                            exchange.reply(),
-                            request.getDefinition().getFilter().getStreamPrefixesList());
+
                     return exchange.call(
                             ConsumerGroupsGrpc.getCreateGroupMethod(), request.build());
                 })

@@ -7,7 +7,6 @@ import io.ridgeline.http.exchange.Exchange;
 import io.ridgeline.http.exchange.Parameters;
 import io.ridgeline.http.exchange.Problem;
 import io.ridgeline.http.exchange.Route;
-import io.ridgeline.http.selection.PrefixWarning;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpMethod;
@@ -42,7 +41,7 @@ public final class ListRoute {
                         .setPrefix(parameters.text("prefix").orElse(""))
                         .setLimit(parameters.number("limit", LIMIT_MAX).orElse(0L).intValue())
                         .build();
-        PrefixWarning.add(exchange.reply(), List.of(request.getPrefix()));
+
         String token = parameters.text("pageToken").orElse("");
         StreamPages pages =
                 new StreamPages(

@@ -11,7 +11,6 @@ import io.ridgeline.http.exchange.Problem;
 import io.ridgeline.http.exchange.StreamedResponse;
 import io.ridgeline.http.selection.Filters;
 import io.ridgeline.http.selection.Places;
-import io.ridgeline.http.selection.PrefixWarning;
 import io.ridgeline.runtime.read.scan.ScanRequest;
 import io.ridgeline.runtime.wire.StoredEvent;
 import io.vertx.core.Future;
@@ -45,7 +44,7 @@ final class ReadOptions {
         mediaType = MediaTypes.choose(exchange.request(), TYPES);
         exchange.reply().type(mediaType);
         filter = Filters.of(parameters);
-        PrefixWarning.add(exchange.reply(), filter.getStreamPrefixesList());
+
         parameters.requireAtMostOne("from", "after", "afterOrdinal");
         if (isSubscription()) {
             parameters.refuse("in a subscription", "limit", "direction", "consistency");

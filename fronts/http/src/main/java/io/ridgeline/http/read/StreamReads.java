@@ -60,7 +60,8 @@ final class StreamReads {
         after.ifPresent(request::setStartAfter);
         options.limit().ifPresent(request::setLimit);
         if (ReadOptions.consistency(exchange) == Consistency.LOCAL) {
-            return options.read(ScanRequest.of(request.build()), _ -> true);
+            return options.read(
+                    ScanRequest.of(request.setConsistency(Consistency.LOCAL).build()), _ -> true);
         }
         return stream.bounds(exchange)
                 .compose(bounds -> {

@@ -11,14 +11,26 @@ import io.ridgeline.http.exchange.Problem;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.vertx.core.Future;
 import java.util.Map;
+import java.util.Optional;
 
 /// The unique name of a stream.
-public record StreamAddress(String stream, String partitionKey) {
+///
+/// @param isKeyGiven false if the request has left the partition key to its default
+public record StreamAddress(String stream, String partitionKey, boolean isKeyGiven) {
+    /// {@return a stream under the key of a request, or else under its default one}
+    public static StreamAddress of(String stream, Optional<String> partitionKey) {
+        Optional<String> given = partitionKey.filter(key -> !key.isEmpty());
+        return new StreamAddress(stream, given.orElse(defaultKey(stream)), given.isPresent());
+    }
+
+    /// {@return the partition key for a request to the store; empty if none is given}
+    public String givenKey() {
+        return isKeyGiven ? partitionKey : "";
+    }
+
     /// {@return the stream in the path of a request}
     public static StreamAddress of(Exchange exchange) {
-        String stream = exchange.variable("stream");
-        return new StreamAddress(
-                stream, exchange.parameters().text("partitionKey").orElse(defaultKey(stream)));
+        return of(exchange.variable("stream"), exchange.parameters().text("partitionKey"));
     }
 
     /// {@return the partition key of a stream, unless a request names one}
@@ -38,7 +50,7 @@ public record StreamAddress(String stream, String partitionKey) {
 
     /// {@return the stream with the metadata of this one}
     public StreamAddress metadata() {
-        return new StreamAddress(MetadataStreams.of(stream), partitionKey);
+        return new StreamAddress(MetadataStreams.of(stream), partitionKey, isKeyGiven);
     }
 
     /// {@return the versions of the stream, with everything that was acknowledged before} Fails if
@@ -48,6 +60,7 @@ public record StreamAddress(String stream, String partitionKey) {
                         store.bounds(
                                 GetBoundsRequest.newBuilder()
                                         .setPartitionKey(partitionKey)
+                                        .setIsDefaultKey(!isKeyGiven)
                                         .setStream(stream)
                                         .build()))
                 .map(bounds -> {
@@ -64,6 +77,6 @@ public record StreamAddress(String stream, String partitionKey) {
 
     /// {@return the start of a request to read the stream}
     public ReadStreamRequest.Builder read() {
-        return ReadStreamRequest.newBuilder().setStream(stream).setPartitionKey(partitionKey);
+        return ReadStreamRequest.newBuilder().setStream(stream).setPartitionKey(givenKey());
     }
 }

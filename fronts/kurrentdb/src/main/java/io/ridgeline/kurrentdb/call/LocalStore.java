@@ -108,6 +108,7 @@ public record LocalStore(FrontCall call, Store store) {
     private static GetBoundsRequest boundsRequest(StreamName stream) {
         return GetBoundsRequest.newBuilder()
                 .setPartitionKey(stream.partitionKey())
+                .setIsDefaultKey(true)
                 .setStream(stream.name())
                 .build();
     }

@@ -4,6 +4,7 @@ import io.ridgeline.api.forms.ReservedNames;
 import io.ridgeline.api.v1.Filter;
 import io.ridgeline.engine.request.SystemNames;
 import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.wire.PrefixParser;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -42,6 +43,7 @@ public final class Filters {
                         prefixes.isEmpty()
                                 ? regex
                                 : prefixes.stream()
+                                        .map(each -> PrefixParser.parse("filter.prefix", each))
                                         .map(each -> SPECIAL.matcher(each).replaceAll("\\\\$0"))
                                         .collect(Collectors.joining("|", "^(?:", ")")))
                 .build();

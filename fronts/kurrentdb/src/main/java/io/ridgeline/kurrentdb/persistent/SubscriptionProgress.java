@@ -55,6 +55,7 @@ record SubscriptionProgress(FrontCall call) {
                 first(
                                 ScanRequest.of(
                                         ReadAllRequest.newBuilder()
+                                                .setConsistency(Consistency.LOCAL)
                                                 .setDirection(Direction.BACKWARD)
                                                 .setLimit(1)
                                                 .build()))

@@ -48,7 +48,6 @@ final class CatchUpSubscription {
                 .setStream(
                         SubscribeRequest.StreamSource.newBuilder()
                                 .setStream(stream.name())
-                                .setPartitionKey(stream.partitionKey())
                                 .setFromVersion(passed + 1))
                 .build();
     }

@@ -107,7 +107,6 @@ final class StreamRead {
         return ScanRequest.of(
                 ReadStreamRequest.newBuilder()
                         .setStream(stream.name())
-                        .setPartitionKey(stream.partitionKey())
                         .setConsistency(Consistency.LINEARIZABLE)
                         .setDirection(options.direction())
                         .setFromVersion(next)

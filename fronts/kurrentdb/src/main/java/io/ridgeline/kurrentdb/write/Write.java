@@ -15,6 +15,7 @@ record Write(StreamName stream, ExpectedRevision expected, List<NewEvent> events
         AppendRequest.Builder request =
                 AppendRequest.newBuilder()
                         .setPartitionKey(stream.partitionKey())
+                        .setIsDefaultKey(true)
                         .addAllEvents(events);
         return expected.equals(ExpectedRevision.ANY)
                 ? request

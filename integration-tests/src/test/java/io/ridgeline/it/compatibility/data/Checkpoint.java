@@ -50,7 +50,10 @@ record Checkpoint(String source, String position) {
                     }
                 };
         try (Subscription subscription =
-                client.subscribe(parsedSource()).after(Position.parse(position)).start(handler)) {
+                client.subscribe(parsedSource())
+                        .unordered()
+                        .after(Position.parse(position))
+                        .start(handler)) {
             CompletableFuture.anyOf(end, subscription.done()).orTimeout(1, TimeUnit.MINUTES).join();
             // A subscription to a partition that was split ends instead of catching up.
             return new Replay(ids, end.getNow(subscription.position()));

@@ -48,14 +48,14 @@ class StoredDataIT {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
     private static final Path MOST_FEATURES = Path.of("7dbb59c2/one-node.tar.gz");
 
-    /// The adapters, [StoredDeletionsIT], [StoredVersion7IT] and [StoredTimersIT] test their own
-    /// archives.
+    /// The other archives have tests of their own.
     static List<Path> otherArchives() throws IOException {
         return StoredCluster.archives(file ->
                 !file.equals(MOST_FEATURES)
                         && !file.endsWith("adapters.tar.gz")
                         && !file.endsWith(StoredDeletionsIT.ARCHIVE)
                         && !file.endsWith(StoredVersion7IT.ARCHIVE)
+                        && !file.endsWith(StoredApplicationsIT.ARCHIVE)
                         && !file.endsWith(StoredTimersIT.ARCHIVE));
     }
 
@@ -169,17 +169,17 @@ class StoredDataIT {
         for (int i = 0; i < all.size(); i += all.size() / 8 + 1) {
             RecordedEvent picked = all.get(i);
             checkSearch(
-                    client.read(Source.all()).type(picked.type()),
+                    client.read(Source.all()).unordered().type(picked.type()),
                     all,
                     event -> event.type().equals(picked.type()));
             checkSearch(
-                    client.read(Source.all()).streamPrefix(picked.stream()),
+                    client.read(Source.all()).unordered().streamPrefix(picked.stream()),
                     all,
                     event -> event.stream().startsWith(picked.stream()));
         }
         Tag tea = new Tag("item", "tea-1");
         checkSearch(
-                client.read(Source.all()).tag(tea.key(), tea.value()),
+                client.read(Source.all()).unordered().tag(tea.key(), tea.value()),
                 all,
                 event -> event.tags().contains(tea));
     }
@@ -346,7 +346,7 @@ class StoredDataIT {
     }
 
     private static List<RecordedEvent> read(RidgelineClient client, Source source) {
-        try (Stream<RecordedEvent> events = client.read(source).stream()) {
+        try (Stream<RecordedEvent> events = client.read(source).unordered().stream()) {
             return events.map(RecordedEvent::detach).toList();
         }
     }

@@ -61,12 +61,12 @@ class StoredVersion7IT {
                 assertThat(EventLines.of(client))
                         .containsExactlyElementsOf(stored.lines("events.txt"));
                 StoredDataIT.checkIndexes(client);
-                checkSnapshot(client);
+                checkSnapshot(client, archive);
                 checkMarks(stored, node, client);
                 checkQueue(stored, client);
                 checkErasures(data, client);
             }
-            checkBackup(stored);
+            checkBackup(stored, archive);
         }
     }
 
@@ -95,7 +95,7 @@ class StoredVersion7IT {
         return contents;
     }
 
-    private static void checkSnapshot(RidgelineClient client) {
+    private static void checkSnapshot(RidgelineClient client, Path archive) {
         assertThat(
                         client.read(Source.stream("$snapshot/" + LEDGER)).stream()
                                 .map(RecordedEvent::dataText))
@@ -112,8 +112,8 @@ class StoredVersion7IT {
                         .state();
         assertThat(state).isEqualTo("0123456789");
         assertThat(applied)
-                .as("the snapshot does not name its last event, so it is not used")
-                .hasSize(10);
+                .as("a snapshot of 0.4.0 does not name its last event, so it is not used")
+                .hasSize(archive.startsWith("c31541f1") ? 10 : 2);
     }
 
     /// A node that did not find the marks of the release would store them again.
@@ -170,12 +170,12 @@ class StoredVersion7IT {
         assertThat(ByteSearch.inFiles(data, "first secret", "second secret")).isEmpty();
     }
 
-    private static void checkBackup(StoredCluster stored) {
+    private static void checkBackup(StoredCluster stored, Path archive) {
         try (Node target = stored.emptyNode("restored");
                 RidgelineClient client = RidgelineClient.connect("127.0.0.1:" + target.port())) {
             stored.run(target, "restore", stored.path("backups"));
             assertThat(EventLines.of(client)).containsExactlyElementsOf(stored.lines("events.txt"));
-            checkSnapshot(client);
+            checkSnapshot(client, archive);
             checkQueue(stored, client);
         }
     }

@@ -144,4 +144,13 @@ public record GroupChecks(RidgelineClient client, GroupProgress group) {
     private static List<ShownEvent> shown(Front front, List<Event> events) {
         return events.stream().map(Event::shown).map(front::visiblePart).toList();
     }
+
+    /// Waits until a forced trim has taken its events from the group.
+    public void gap() {
+        Patience.eventually(() ->
+                assertThat(client.groups().status(group.name()).gap())
+                        .as("the gap of %s", group)
+                        .isNotEmpty());
+        status();
+    }
 }

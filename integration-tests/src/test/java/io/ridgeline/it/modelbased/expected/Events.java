@@ -12,6 +12,7 @@ public final class Events {
     private final List<Event> written = new ArrayList<>();
     private final Map<StreamId, Long> firstVersions = new HashMap<>();
     private final Set<StreamId> tombstones = new HashSet<>();
+    private final Map<StreamId, Long> forcedEnds = new HashMap<>();
     private final Set<Event> skipped = new HashSet<>();
     private final Set<Event> erased = new HashSet<>();
 
@@ -20,6 +21,7 @@ public final class Events {
         copy.written.addAll(written);
         copy.firstVersions.putAll(firstVersions);
         copy.tombstones.addAll(tombstones);
+        copy.forcedEnds.putAll(forcedEnds);
         copy.hideLike(this);
         return copy;
     }
@@ -37,6 +39,15 @@ public final class Events {
     /// Deletes the events of a stream below a version.
     public void trim(StreamId stream, long firstVersion) {
         firstVersions.merge(stream, Math.min(firstVersion, nextVersion(stream)), Math::max);
+    }
+
+    /// Takes the trimmed events of a stream from the groups, too.
+    public void force(StreamId stream) {
+        forcedEnds.put(stream, firstVersion(stream));
+    }
+
+    boolean isForced(Event event) {
+        return event.version() < forcedEnds.getOrDefault(event.stream(), 0L);
     }
 
     public void tombstone(StreamId stream) {

@@ -25,16 +25,19 @@ public final class GroupProgress {
 
     private final Set<Event> parked = new LinkedHashSet<>();
     private final Set<StreamId> dueNotices = new HashSet<>();
+    private final Set<Event> trimmedBeforeCreation = new HashSet<>();
     private boolean isPaused;
 
     GroupProgress(GroupDefinition definition, Events events) {
         this.definition = definition;
         this.events = events;
+        events.written().stream().filter(events::isTrimmed).forEach(trimmedBeforeCreation::add);
     }
 
     GroupProgress copy(Events copiedEvents) {
         GroupProgress copy = new GroupProgress(definition, copiedEvents);
         copy.passed.addAll(passed);
+        copy.trimmedBeforeCreation.retainAll(trimmedBeforeCreation);
         copy.everHandled.addAll(everHandled);
         copy.everLeftOut.addAll(everLeftOut);
         copy.parked.addAll(parked);
@@ -91,9 +94,27 @@ public final class GroupProgress {
 
     /// {@return the events that it has yet to handle, also in parked streams}
     public List<Event> waiting() {
-        return events.readable().stream()
-                .filter(event -> definition.selects(event) && !passed.contains(event))
+        return available().stream()
+                .filter(event -> gets(event) && !passed.contains(event))
                 .toList();
+    }
+
+    /// {@return the events that no trim has taken from it}
+    private List<Event> available() {
+        return events.written().stream()
+                .filter(event -> !trimmedBeforeCreation.contains(event) && !events.isForced(event))
+                .toList();
+    }
+
+    private boolean gets(Event event) {
+        return definition.selects(event) && !events.isPlaceholder(event);
+    }
+
+    /// {@return whether a replay would meet trimmed events that may or may not be freed yet}
+    public boolean hasPassedTrimmedEvents() {
+        return available().stream()
+                .anyMatch(
+                        event -> gets(event) && events.isTrimmed(event) && passed.contains(event));
     }
 
     /// {@return whether it has yet to pass an event of a stream that it selects, or a placeholder}
@@ -123,7 +144,7 @@ public final class GroupProgress {
     public List<Event> deliver(Predicate<Event> fails) {
         List<Event> delivered = new ArrayList<>();
         List<Event> waiting = waiting();
-        for (Event event : events.present()) {
+        for (Event event : available()) {
             if (!isRunning() || isParked(event.stream()) || parked.contains(event)) {
                 continue;
             }

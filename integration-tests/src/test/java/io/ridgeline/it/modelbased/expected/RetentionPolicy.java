@@ -107,6 +107,10 @@ public final class RetentionPolicy {
                 : ofStreams.getOrDefault(stream, Own.NONE);
     }
 
+    public boolean ignoresGroups(StreamId stream) {
+        return ruleOf(stream).ignoresGroups();
+    }
+
     public boolean hasLimits(StreamId stream) {
         return !ruleOf(stream).limits().equals(Limits.NONE);
     }
@@ -139,7 +143,7 @@ public final class RetentionPolicy {
         long firstHeld =
                 groups.stream()
                         .flatMap(group -> group.waiting().stream())
-                        .filter(event -> event.stream().equals(stream))
+                        .filter(event -> event.stream().equals(stream) && !events.isTrimmed(event))
                         .mapToLong(Event::version)
                         .min()
                         .orElse(Long.MAX_VALUE);

@@ -161,7 +161,8 @@ public record CliFront(String servers, Path folder) implements Front {
                 "event",
                 "skip",
                 partition + ":" + place.history() + ":" + place.sequence(),
-                "--reason=poison");
+                "--reason=poison",
+                "--yes");
     }
 
     @Override

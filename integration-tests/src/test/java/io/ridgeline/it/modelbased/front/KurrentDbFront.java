@@ -56,11 +56,17 @@ public final class KurrentDbFront implements Front {
         try {
             call.orTimeout(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS).join();
         } catch (CompletionException e) {
+            NotOffered.unless(!needsKey(e));
             if (e.getCause() instanceof WrongExpectedVersionException) {
                 throw new Refused("VERSION_CONFLICT", e.toString());
             }
             throw isDeleted(e) ? new Refused("STREAM_DELETED", e.toString()) : e;
         }
+    }
+
+    /// A stream needs an explicit key until it exists, if it has a namesake under another key.
+    private static boolean needsKey(CompletionException error) {
+        return error.toString().contains("exists only under");
     }
 
     /// The client has an exception for a tombstone, but passes on the status of most calls.
@@ -130,7 +136,7 @@ public final class KurrentDbFront implements Front {
                     .map(this::shown)
                     .toList();
         } catch (CompletionException e) {
-            if (e.getCause() instanceof StreamNotFoundException || isDeleted(e)) {
+            if (e.getCause() instanceof StreamNotFoundException || isDeleted(e) || needsKey(e)) {
                 return List.of();
             }
             throw e;

@@ -156,7 +156,14 @@ final class BackupSteps {
         DeletionSteps.erase(run);
         RetentionSteps.settle(run);
         run.note("scrub, which adds " + run.backups().add(false, run.model()));
-        run.cluster().cli().run("backup", "scrub", run.backups().path());
+        // The erasures by tag have erased their trimmed events by id, which the scrub cannot know.
+        JsonNode scrub =
+                run.cluster()
+                        .cli()
+                        .run("backup", "scrub", run.backups().path(), "--accept-incomplete")
+                        .json();
+        assertThat(scrub.get("notDone"))
+                .allMatch(each -> each.get("reason").asText().contains("add --tag"));
         run.backups().onRewritten();
         new ErasureChecks(run.cluster(), run.events()).inBackups(run.backups().path());
         verify(run);

@@ -54,8 +54,10 @@ final class Ballast {
                 .orElseThrow();
     }
 
+    /// The trim is forced, since a group may select the stream.
     void trim() {
-        run.send("trim all of " + stream, front -> front.trim(stream, events() - 1L, 0));
+        run.note("force a trim of all of " + stream);
+        run.client().trim(stream.name()).upTo(events() - 1L).force().send();
     }
 
     /// Waits until a backup would copy a trimmed event without its content.

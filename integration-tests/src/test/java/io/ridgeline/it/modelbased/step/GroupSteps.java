@@ -59,6 +59,7 @@ final class GroupSteps {
         if (group.isPaused()) {
             setPaused(run, group, false);
         }
+        run.client().groups().acceptGap(group.name());
         Optional<Event> failing =
                 run.choices().shuffled(group.waiting()).stream()
                         .filter(Event::hasSecret)
@@ -149,7 +150,7 @@ final class GroupSteps {
 
     static void reset(Run run) {
         GroupProgress group = run.choices().of(run.model().groups());
-        boolean toEnd = run.choices().oneIn(4);
+        boolean toEnd = run.choices().oneIn(4) || group.hasPassedTrimmedEvents();
         run.send(
                 "reset " + group + (toEnd ? " to the end" : " to the start"),
                 front -> front.reset(group.name(), toEnd));

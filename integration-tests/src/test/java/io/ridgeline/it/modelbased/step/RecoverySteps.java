@@ -70,6 +70,7 @@ final class RecoverySteps {
                 .run(
                         "partition",
                         "rejoin",
+                        "--yes",
                         "--all",
                         "--node",
                         node,

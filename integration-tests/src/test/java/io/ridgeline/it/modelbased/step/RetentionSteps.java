@@ -2,7 +2,10 @@ package io.ridgeline.it.modelbased.step;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ridgeline.client.Trim;
+import io.ridgeline.it.modelbased.check.GroupChecks;
 import io.ridgeline.it.modelbased.expected.Event;
+import io.ridgeline.it.modelbased.expected.GroupProgress;
 import io.ridgeline.it.modelbased.expected.Limits;
 import io.ridgeline.it.modelbased.expected.Metadata;
 import io.ridgeline.it.modelbased.expected.Rule;
@@ -10,7 +13,9 @@ import io.ridgeline.it.modelbased.expected.StreamId;
 import io.ridgeline.it.modelbased.front.Front;
 import io.ridgeline.it.modelbased.front.KurrentDbFront;
 import io.ridgeline.it.modelbased.front.Patience;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 
 /// Rules and stream metadata, and the trims that follow from them.
 final class RetentionSteps {
@@ -112,6 +117,7 @@ final class RetentionSteps {
     /// Waits for the trims that are due. Then makes those that retention is merely allowed to make,
     /// so that the state after a step does not depend on timing.
     static void settle(Run run) {
+        Set<GroupProgress> withGaps = new LinkedHashSet<>();
         for (StreamId stream : run.events().streams()) {
             long allowed = run.retention().mayDeleteBelow(stream);
             if (allowed <= run.events().firstVersion(stream)) {
@@ -122,15 +128,28 @@ final class RetentionSteps {
                     assertThat(run.client().range(stream.name(), stream.key()).firstVersion())
                             .as("the first version that retention leaves in %s", stream)
                             .isGreaterThanOrEqualTo(due));
+            boolean isForced = run.retention().ignoresGroups(stream);
             if (due < allowed) {
-                run.client()
-                        .trim(stream.name())
-                        .partitionKey(stream.key())
-                        .upTo(allowed - 1)
-                        .send();
+                Trim trim =
+                        run.client()
+                                .trim(stream.name())
+                                .partitionKey(stream.key())
+                                .upTo(allowed - 1);
+                (isForced ? trim.force() : trim).send();
             }
             run.events().trim(stream, allowed);
+            if (isForced) {
+                run.model().groups().stream()
+                        .filter(group ->
+                                group.waiting().stream()
+                                        .anyMatch(event ->
+                                                event.stream().equals(stream)
+                                                        && event.version() < allowed))
+                        .forEach(withGaps::add);
+                run.events().force(stream);
+            }
         }
+        withGaps.forEach(group -> new GroupChecks(run.client(), group).gap());
     }
 
     /// Gives retention the opportunity to delete too much. While it is paused, this leaves it an

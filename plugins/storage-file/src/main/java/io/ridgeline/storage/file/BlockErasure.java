@@ -228,7 +228,7 @@ final class BlockErasure implements SegmentErasure {
         // No recovery may take the truncations and repairs that the change relies on for a torn
         // write.
         folder.raiseProvenEnd(parts.syncedEnd().getAsLong());
-        parts.segments().versions().beginChange(segment.number());
+        parts.segments().versions().beginChange(segment.name());
         isChanging = true;
     }
 
@@ -244,7 +244,7 @@ final class BlockErasure implements SegmentErasure {
         } finally {
             if (isChanging) {
                 isChanging = false;
-                parts.segments().versions().endChange(segment.number());
+                parts.segments().versions().endChange(segment.name());
             }
         }
     }

@@ -75,6 +75,8 @@ final class Bucket implements LogBucket {
     /// Whether a log was removed or formatted since the last sync.
     private boolean hasDroppedLog;
 
+    private boolean needsSegment;
+
     /// Created on demand, since it takes a random number.
     private @Nullable ImageSource imageSource;
 
@@ -451,7 +453,7 @@ final class Bucket implements LogBucket {
 
     @Override
     public boolean isDirty() {
-        return writer.isDirty() || hasDroppedLog;
+        return writer.isDirty() || hasDroppedLog || needsSegment;
     }
 
     /// Begins a new segment, whose header has the state of all partitions.
@@ -461,6 +463,11 @@ final class Bucket implements LogBucket {
         } catch (IOException e) {
             throw fail(e);
         }
+    }
+
+    /// Lets the next sync begin a new segment, so that many changes of its header share one.
+    void beginSegmentAtSync() {
+        needsSegment = true;
     }
 
     private void roll() throws IOException {
@@ -474,6 +481,10 @@ final class Bucket implements LogBucket {
         checkWritable();
         try {
             writer.flush();
+            if (needsSegment) {
+                roll();
+                needsSegment = false;
+            }
         } catch (IOException e) {
             throw fail(e);
         }

@@ -4,13 +4,13 @@ import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.StorageException;
+import io.ridgeline.spi.storage.support.TrimHistory;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Purges the events that were trimmed when the rewrite of a segment began. Not thread-safe.
+/// Purges the events that trims had freed when the rewrite of a segment began. Not thread-safe.
 final class EntryPurger {
     private static final int CACHED_STREAMS_MAX = 1_000;
 
@@ -53,8 +53,7 @@ final class EntryPurger {
 
     private static long lookUp(TrimmedLog log, StreamKey stream) {
         try {
-            return log.read(reader -> reader.firstVersions(Set.of(stream), log.lastIndex()))
-                    .getOrDefault(stream, 0L);
+            return log.read(reader -> new TrimHistory(reader, stream, log.lastIndex()).freedEnd());
         } catch (StorageException e) {
             // The log is gone, or the trim is damaged. Keeping events is always safe.
             return 0;

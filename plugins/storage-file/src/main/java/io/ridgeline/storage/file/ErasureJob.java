@@ -210,7 +210,23 @@ final class ErasureJob implements AutoCloseable {
                                 parts.entries.read(null, logId, entryIndex, location, length),
                         request.droppedLogs()::get,
                         this::reportDamage);
-        return new IndexEraser(folder, parts.compactor, entries, indexes, request.hasDroppedLogs());
+        return new IndexEraser(
+                folder,
+                parts.compactor,
+                entries,
+                indexes,
+                request.hasDroppedLogs(),
+                this::replaceIndexFile);
+    }
+
+    private void replaceIndexFile(String copy, String path) throws IOException {
+        String name = path.substring(path.lastIndexOf('/') + 1);
+        parts.segments.versions().beginChange(name);
+        try {
+            disk.rename(copy, path);
+        } finally {
+            parts.segments.versions().endChange(name);
+        }
     }
 
     /// Reads an entry through its log, which then reports the damage.

@@ -3,6 +3,7 @@ package io.ridgeline.storage.file;
 import io.ridgeline.spi.ProviderContext;
 import io.ridgeline.spi.config.ConfigKey;
 import io.ridgeline.spi.config.ConfigurationException;
+import io.ridgeline.spi.config.PrivateFiles;
 import io.ridgeline.spi.storage.EventStorage;
 import io.ridgeline.spi.storage.EventStorageProvider;
 import io.ridgeline.spi.storage.StorageException;
@@ -43,7 +44,7 @@ public final class FileStorageProvider implements EventStorageProvider {
     @Override
     public EventStorage create(ProviderContext context) {
         return FileStorage.open(
-                disk(context),
+                disk(context, true),
                 StorageOptions.of(context.config()),
                 context.node(),
                 UUID::randomUUID);
@@ -53,9 +54,9 @@ public final class FileStorageProvider implements EventStorageProvider {
         return context.dataFolder().resolve(FOLDER);
     }
 
-    private static Disk disk(ProviderContext context) {
+    private static Disk disk(ProviderContext context, boolean isWritten) {
         try {
-            return new RealDisk(folder(context));
+            return new RealDisk(isWritten ? PrivateFiles.folder(folder(context)) : folder(context));
         } catch (IOException e) {
             throw new StorageException(
                     StorageException.Kind.FAILED,
@@ -67,7 +68,7 @@ public final class FileStorageProvider implements EventStorageProvider {
     @Override
     public EventStorage repair(ProviderContext context, boolean dryRun) {
         requireData(context);
-        Disk disk = disk(context);
+        Disk disk = disk(context, !dryRun);
         return FileStorage.open(
                 dryRun ? new ScratchDisk(disk) : disk,
                 StorageOptions.of(context.config()),
@@ -79,7 +80,7 @@ public final class FileStorageProvider implements EventStorageProvider {
     @Override
     public VerificationReport verify(ProviderContext context) {
         requireData(context);
-        return StorageVerifier.verify(disk(context));
+        return StorageVerifier.verify(disk(context, false));
     }
 
     private static void requireData(ProviderContext context) {

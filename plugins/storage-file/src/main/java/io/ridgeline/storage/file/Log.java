@@ -228,6 +228,13 @@ final class Log implements PartitionLog {
     }
 
     @Override
+    public void changeStorageId(UUID next) {
+        bucket.checkWritable();
+        storageId = next;
+        bucket.beginSegmentAtSync();
+    }
+
+    @Override
     public void format() {
         bucket.checkWritable();
         Records.Format format = bucket.newFormat();

@@ -1,6 +1,6 @@
 package io.ridgeline.storage.file;
 
-import io.ridgeline.storage.file.copy.SegmentVersions;
+import io.ridgeline.storage.file.copy.FileVersions;
 import io.ridgeline.storage.file.disk.Disk;
 import io.ridgeline.storage.file.disk.Mapping;
 import io.ridgeline.storage.file.disk.Prefetcher;
@@ -49,7 +49,7 @@ final class SegmentFileCache implements AutoCloseable {
 
     private final BlockCache blocks = new BlockCache();
 
-    private final SegmentVersions versions = new SegmentVersions();
+    private final FileVersions versions = new FileVersions();
 
     private int filesMax = FILES_MIN;
     private boolean closed;
@@ -227,17 +227,17 @@ final class SegmentFileCache implements AutoCloseable {
     /// Renames a copy of a segment to the segment's name. The old file is closed, and its space
     /// freed, when its last read ends.
     synchronized void replace(Manifest.Segment segment, String copy) throws IOException {
-        versions.beginChange(segment.number());
+        versions.beginChange(segment.name());
         try {
             disk.rename(copy, segment.path(folder));
         } finally {
-            versions.endChange(segment.number());
+            versions.endChange(segment.name());
         }
         reopen(segment.number());
     }
 
     /// {@return the counts of changes, by which a copy of the bucket notices them}
-    SegmentVersions versions() {
+    FileVersions versions() {
         return versions;
     }
 

@@ -9,9 +9,11 @@ import io.ridgeline.spi.storage.StreamEntries;
 import io.ridgeline.storage.file.index.EntryLocations;
 import io.ridgeline.storage.file.index.PartitionIndex;
 import io.ridgeline.storage.file.index.Postings;
+import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 
 /// Reads the streams of one log: finds their postings, then the locations of those entries, then
 /// the entries. Any thread may call it.
@@ -24,6 +26,21 @@ final class StreamReader {
 
     private static final int FEW_POSTINGS_BACKWARD = 8;
     private static final int FEW_BYTES = 4096;
+
+    /// The number of streams from which the versions of an entry are worth keeping.
+    private static final int WIDE_STREAMS = 32;
+
+    /// The versions in the last entry with many streams. Otherwise, asking for the end of each of
+    /// them would decode the entry each time. It has no content, so no erasure concerns it.
+    private record WideEntry(
+            long index,
+            long location,
+            List<StreamKey> streams,
+            List<Long> firstVersions,
+            List<Long> nextVersions) {}
+
+    /// Weak, since a node has thousands of logs.
+    private volatile WeakReference<WideEntry> wide = new WeakReference<>(null);
 
     private final PartitionIndex index;
     private final Function<EntryLocations, List<Entry>> reader;
@@ -38,7 +55,7 @@ final class StreamReader {
     StreamEntries readForward(StreamKey stream, long version, long lastIndex, int bytesMax) {
         Page page = new Page(stream, lastIndex, bytesMax);
         long after = Math.max(version, 0) - 1;
-        if (version > 0) {
+        if (version > 0 && knownEnd(stream, version, lastIndex) != version) {
             // The version may be in the middle of the entry that begins before it.
             for (Entry before : readBackward(stream, version, lastIndex, 1)) {
                 long end = nextVersion(before, stream);
@@ -82,6 +99,10 @@ final class StreamReader {
         if (end.count() == 0) {
             return -1;
         }
+        long known = knownEnd(stream, Long.MAX_VALUE, Long.MAX_VALUE);
+        if (known >= 0) {
+            return known - 1;
+        }
         Page page = new Page(stream, Long.MAX_VALUE, 1);
         page.addAll(end);
         // If the posting is of another stream with the same hash, the end can be in any run.
@@ -90,6 +111,47 @@ final class StreamReader {
                         ? page.entries
                         : readBackward(stream, Long.MAX_VALUE, Long.MAX_VALUE, 1);
         return last.isEmpty() ? -1L : nextVersion(last.getFirst(), stream) - 1;
+    }
+
+    /// {@return the version after the last entry of a stream that begins up to a version; −1 unless
+    /// that is the wide entry}
+    private long knownEnd(StreamKey stream, long version, long lastIndex) {
+        WideEntry known = wide.get();
+        int place = known == null ? -1 : known.streams.indexOf(stream);
+        if (known == null || place < 0) {
+            return -1;
+        }
+        Postings last = index.searches().findStream(stream, version, Direction.BACKWARD, 1);
+        if (last.count() == 0
+                || last.index(0) != known.index
+                || last.version(0) != known.firstVersions.get(place)) {
+            return -1;
+        }
+        // After a truncation, another entry has the same index.
+        EntryLocations found = new EntryLocations(1);
+        int _ = index.findPosted(last, 0, lastIndex, found);
+        return found.count() > 0 && found.location(0) == known.location
+                ? known.nextVersions.get(place)
+                : -1;
+    }
+
+    private void noteIfWide(Entry entry, long location) {
+        Transaction transaction = entry.transaction();
+        int count = transaction.streams().size();
+        if (count >= WIDE_STREAMS) {
+            wide =
+                    new WeakReference<>(
+                            new WideEntry(
+                                    entry.index(),
+                                    location,
+                                    transaction.streams(),
+                                    IntStream.range(0, count)
+                                            .mapToObj(transaction::firstVersion)
+                                            .toList(),
+                                    IntStream.range(0, count)
+                                            .mapToObj(transaction::nextVersion)
+                                            .toList()));
+        }
     }
 
     private static int placeOf(StreamKey stream, Entry entry) {
@@ -160,6 +222,9 @@ final class StreamReader {
                     if (placeOf(stream, entry) >= 0) {
                         add(entry);
                     }
+                }
+                if (bytesMax == 1 && !read.isEmpty() && read.getFirst().hasEvents()) {
+                    noteIfWide(read.getFirst(), locations.location(0));
                 }
                 if (read.size() < locations.count()) {
                     if (entries.isEmpty()) {

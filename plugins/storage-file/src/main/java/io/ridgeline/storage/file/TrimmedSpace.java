@@ -8,6 +8,7 @@ import io.ridgeline.spi.storage.Direction;
 import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.EntryKind;
 import io.ridgeline.spi.storage.StorageException;
+import io.ridgeline.spi.storage.support.TrimHistory;
 import io.ridgeline.storage.file.disk.ChecksummedFile;
 import io.ridgeline.storage.file.disk.Disk;
 import io.ridgeline.storage.file.manifest.BucketFolder;
@@ -213,8 +214,10 @@ final class TrimmedSpace {
             return 0;
         }
         StreamKey stream = Trim.of(trim.transaction()).stream();
-        long versionEnd = Trim.firstVersion(trim.transaction());
-        long version = Math.max(current.nextVersion, firstVersionBefore(trim, reader));
+        long versionEnd = Trim.freedEnd(trim.transaction());
+        long freedBefore =
+                versionEnd == 0 ? 0 : new TrimHistory(reader, stream, index - 1).freedEnd();
+        long version = Math.max(current.nextVersion, freedBefore);
         long bytes = 0;
         while (version < versionEnd && bytes < READ_BYTES) {
             // Small trims must not read far beyond their events.
@@ -244,19 +247,6 @@ final class TrimmedSpace {
                 version < versionEnd ? new Progress(index, version) : new Progress(index + 1, 0));
         isChanged = true;
         return bytes;
-    }
-
-    /// {@return the result of the previous trim of the same stream; 0 if there is none}
-    private static long firstVersionBefore(Entry trim, FileLogReader reader) {
-        Transaction transaction = trim.transaction();
-        List<Entry> previous =
-                reader.stream(
-                        transaction.streams().getFirst(),
-                        transaction.firstVersion(0) - 1,
-                        Direction.BACKWARD,
-                        trim.index(),
-                        1);
-        return previous.isEmpty() ? 0 : Trim.firstVersion(previous.getFirst().transaction());
     }
 
     /// {@return the bytes that a purge of some versions of a stream would free}

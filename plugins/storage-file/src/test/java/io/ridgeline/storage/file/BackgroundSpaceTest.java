@@ -65,6 +65,19 @@ class BackgroundSpaceTest {
         assertThat(store.isErased()).isTrue();
     }
 
+    @Test
+    void anErasureOfTagsNeedsRoomForOneFileOfARun() {
+        fill(2_500 << 10, TAGS);
+        store.pass(MINUTE);
+        long largest = store.paths("run-").stream().mapToLong(disk::length).max().orElseThrow();
+        disk.size(disk.usedBytes() + largest + largest / 10);
+
+        store.erase(0);
+        store.pass(MINUTE);
+
+        assertThat(store.isErased()).isTrue();
+    }
+
     /// Appends while another program leaves room for two segments, so that large merges do not fit.
     private void appendOnATightDisk() {
         store.bucket().allowFormatsOf(FileStorage.PACKED_LOG_VERSION);

@@ -153,6 +153,31 @@ class BucketCopyTest {
     }
 
     @Test
+    void anIndexFileThatAnErasureReplacesIsCopiedAgain() {
+        long tagged = source.log().state().nextSequence();
+        source.append("tagged", 300, 8);
+        source.pass(Duration.ofMinutes(1));
+        confirmAll();
+        target.begin(copier());
+        assertThat(target.fetchRest(copier())).isTrue();
+        List<String> terms = source.paths(".terms");
+        List<ByteBuffer> before = contents(source.disk, terms);
+
+        source.erase(tagged);
+        source.pass(Duration.ofMinutes(1));
+        target.begin(copier());
+        assertThat(target.fetchRest(copier())).isTrue();
+
+        assertThat(contents(target.disk, terms))
+                .isEqualTo(contents(source.disk, terms))
+                .isNotEqualTo(before);
+    }
+
+    private static List<ByteBuffer> contents(SimulatedDisk disk, List<String> paths) {
+        return paths.stream().map(disk::bytes).map(ByteBuffer::wrap).toList();
+    }
+
+    @Test
     void aPartOfAnImageThatHasChangedSinceIsNotServed() {
         target.begin(copier());
         source.erase(3);

@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
 import io.ridgeline.api.v1.AuditRecord;
 import io.ridgeline.api.v1.ErrorCode;
+import io.ridgeline.spi.config.PrivateFiles;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.channels.FileChannel;
@@ -43,6 +44,9 @@ final class AuditFile {
         this.bytesMax = bytesMax;
         current = folder.resolve("audit.log");
         previous = folder.resolve("audit.log.1");
+        // The folder may be the root of a volume, which the node cannot close.
+        PrivateFiles.restrict(current);
+        PrivateFiles.restrict(previous);
     }
 
     /// Appends a record, which is durable afterwards.
@@ -51,7 +55,9 @@ final class AuditFile {
             Files.move(current, previous, StandardCopyOption.ATOMIC_MOVE);
         }
         try (RandomAccessFile file = new RandomAccessFile(current.toFile(), "rwd")) {
+
             if (file.length() == 0) {
+                PrivateFiles.restrict(current);
                 try (FileChannel directory = FileChannel.open(folder)) {
                     directory.force(true);
                 }

@@ -1,5 +1,6 @@
 package io.ridgeline.runtime.access.users;
 
+import io.ridgeline.api.forms.Prefixes;
 import io.ridgeline.api.v1.AddUserRequest;
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.v1.ListUsersRequest;
@@ -99,7 +100,9 @@ public record UserCommands(
     }
 
     private static Account account(UserInfo user, String tokenHash) {
-        if (user.getStreamsList().stream()
+        List<String> beginnings =
+                user.getStreamsList().stream().map(Prefixes::withoutStar).toList();
+        if (beginnings.stream()
                 .anyMatch(prefix -> prefix.contains(",") || !prefix.equals(prefix.strip()))) {
             throw new IllegalArgumentException(
                     "streams: a prefix cannot contain a comma, or begin or end with a space");
@@ -112,8 +115,8 @@ public record UserCommands(
                                 Account.CERTIFICATE, user.getCertificate(),
                                 Account.SUBJECT, user.getSubject()));
         properties.values().removeIf(String::isEmpty);
-        if (user.getStreamsCount() > 0) {
-            properties.put(Account.STREAMS, String.join(",", user.getStreamsList()));
+        if (user.getStreamsCount() > 0 && !user.getStreamsList().equals(List.of("*"))) {
+            properties.put(Account.STREAMS, String.join(",", beginnings));
         }
         return new Account(user.getName(), properties);
     }

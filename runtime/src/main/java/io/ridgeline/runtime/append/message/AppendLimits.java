@@ -20,6 +20,10 @@ public record AppendLimits(
         long timeoutMillis,
         long timeoutMillisMax) {
 
+    /// The number of conditions. A transaction that depends on more streams indicates a misuse of
+    /// conditions.
+    public static final int CONDITIONS_MAX = 1_000;
+
     /// {@return the configured limits}
     public static AppendLimits of(RidgelineConfig config) {
         RidgelineConfig.Limits limits = config.limits();

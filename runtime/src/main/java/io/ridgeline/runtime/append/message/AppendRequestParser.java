@@ -5,6 +5,7 @@ import static io.ridgeline.api.v1.AppendRequest.CONDITIONS_FIELD_NUMBER;
 import static io.ridgeline.api.v1.AppendRequest.ERASURE_NOTICES_FIELD_NUMBER;
 import static io.ridgeline.api.v1.AppendRequest.EVENTS_FIELD_NUMBER;
 import static io.ridgeline.api.v1.AppendRequest.FIRST_VERSION_FIELD_NUMBER;
+import static io.ridgeline.api.v1.AppendRequest.IS_DEFAULT_KEY_FIELD_NUMBER;
 import static io.ridgeline.api.v1.AppendRequest.PARTITION_KEY_FIELD_NUMBER;
 import static io.ridgeline.api.v1.AppendRequest.SKIPPED_EVENTS_FIELD_NUMBER;
 import static io.ridgeline.api.v1.AppendRequest.TIMEOUT_MILLIS_FIELD_NUMBER;
@@ -151,6 +152,7 @@ public final class AppendRequestParser {
         Long erasureNotices = null;
         Long firstVersion = null;
         Long skippedEvents = null;
+        boolean isDefaultKey = false;
         for (int field = in.field(); field != 0; field = in.field()) {
             switch (field) {
                 case PARTITION_KEY_FIELD_NUMBER -> partitionKey = names.partitionKey();
@@ -179,6 +181,7 @@ public final class AppendRequestParser {
                 case ERASURE_NOTICES_FIELD_NUMBER -> erasureNotices = in.number();
                 case FIRST_VERSION_FIELD_NUMBER -> firstVersion = in.number();
                 case SKIPPED_EVENTS_FIELD_NUMBER -> skippedEvents = in.number();
+                case IS_DEFAULT_KEY_FIELD_NUMBER -> isDefaultKey = in.number() != 0;
                 default -> in.skip();
             }
         }
@@ -215,7 +218,14 @@ public final class AppendRequestParser {
                 trim == null
                         ? transaction(partitionKey, read)
                         : trim.toTransaction(partitionKey, arrival.micros());
-        return toParsedAppend(transaction, conditions, timeoutMillis, trace, afterOrdinal, bytes);
+        return toParsedAppend(
+                transaction,
+                !partitionKey.isEmpty() && !isDefaultKey,
+                conditions,
+                timeoutMillis,
+                trace,
+                afterOrdinal,
+                bytes);
     }
 
     private void requireRoom(String field, List<NewEvent> events, @Nullable TimerParser timers) {
@@ -267,6 +277,7 @@ public final class AppendRequestParser {
 
     private ParsedAppend toParsedAppend(
             Transaction transaction,
+            boolean isKeyGiven,
             @Nullable ConditionParser conditions,
             long timeoutMillis,
             TraceHeaders trace,
@@ -283,6 +294,7 @@ public final class AppendRequestParser {
         requireSize("events", totalBytes);
         return new ParsedAppend(
                 transaction,
+                isKeyGiven,
                 conditions == null ? List.of() : conditions.conditions(key),
                 conditions == null ? null : conditions.cluster(),
                 timeoutMillis(timeoutMillis),

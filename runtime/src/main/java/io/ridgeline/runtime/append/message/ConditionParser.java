@@ -40,9 +40,6 @@ import org.jspecify.annotations.Nullable;
 /// Parses the conditions of one append. Unknown fields are refused: if they were skipped, the
 /// append could succeed although its conditions do not hold.
 final class ConditionParser {
-    /// A transaction that depends on more streams indicates a misuse of conditions.
-    private static final int CONDITIONS_MAX = 1_000;
-
     /// The size of a condition without its names.
     private static final int CONDITION_BYTES = 32;
 
@@ -72,8 +69,8 @@ final class ConditionParser {
             throw invalid("conditions", "contains one without a kind");
         }
         for (int field = in.field(); field != 0; field = in.field()) {
-            if (expectations.size() + queries.size() == CONDITIONS_MAX) {
-                throw invalid("conditions", "has more than " + CONDITIONS_MAX);
+            if (expectations.size() + queries.size() == AppendLimits.CONDITIONS_MAX) {
+                throw invalid("conditions", "has more than " + AppendLimits.CONDITIONS_MAX);
             }
             switch (field) {
                 case io.ridgeline.api.v1.AppendCondition.STREAM_FIELD_NUMBER -> {

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// An append request after parsing. Either the transaction or the refusal is set.
 ///
 /// @param transaction the encoded transaction; null if the request is refused
+/// @param isKeyGiven false if the request has left the partition key to its default
 /// @param conditions all of them must hold
 /// @param positionCluster the cluster that the positions of the conditions are from; null if none
 ///   is named
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 ///   schema
 public record ParsedAppend(
         @Nullable Transaction transaction,
+        boolean isKeyGiven,
         List<AppendCondition> conditions,
         @Nullable UUID positionCluster,
         long timeoutMillis,
@@ -34,7 +36,7 @@ public record ParsedAppend(
 
     static ParsedAppend refused(Refusal refusal, int bytes) {
         return new ParsedAppend(
-                null, List.of(), null, 0, bytes, TraceHeaders.NONE, 0, refusal, null);
+                null, true, List.of(), null, 0, bytes, TraceHeaders.NONE, 0, refusal, null);
     }
 
     /// {@return this append as a refused one; unchanged if it is refused already}
@@ -42,10 +44,26 @@ public record ParsedAppend(
         return refusal == null ? refused(reason, bytes) : this;
     }
 
+    /// {@return this append with another form of its transaction}
+    public ParsedAppend with(Transaction other) {
+        return new ParsedAppend(
+                other,
+                isKeyGiven,
+                conditions,
+                positionCluster,
+                timeoutMillis,
+                bytes,
+                trace,
+                afterOrdinal,
+                refusal,
+                mismatch);
+    }
+
     /// {@return this append with a mismatch, and with a single condition that never holds}
     public ParsedAppend withMismatch(Refusal reason, AppendCondition impossible) {
         return new ParsedAppend(
                 transaction,
+                isKeyGiven,
                 List.of(impossible),
                 positionCluster,
                 timeoutMillis,

@@ -14,7 +14,9 @@ import io.ridgeline.spi.event.NewEvent;
 import io.ridgeline.spi.event.Tag;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.time.LocalDate;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -29,6 +31,11 @@ import org.jspecify.annotations.Nullable;
 final class TimerParser {
     private static final int NAME_BYTES_MAX = 128;
     private static final long DELAY_MICROS_MAX = TimeUnit.DAYS.toMicros(36_525);
+
+    /// Seconds and milliseconds up to the year 9999, taken for microseconds, are below this.
+    private static final long DUE_MICROS_MIN =
+            TimeUnit.DAYS.toMicros(LocalDate.of(1980, 1, 1).toEpochDay());
+
     private static final long DUE_MICROS_END =
             TimeUnit.DAYS.toMicros(LocalDate.of(10_000, 1, 1).toEpochDay());
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0).asReadOnlyBuffer();
@@ -131,7 +138,7 @@ final class TimerParser {
         if (time == null) {
             throw invalid("timers.set", "has neither a due time nor a delay");
         }
-        requireInRange(time, isDelay);
+        requireInRange(time, isDelay, isPaused);
         long now = Math.max(0, isDelay ? arrival.agreedMicros().getAsLong() : arrival.micros());
         return new TimerSetting(
                 type,
@@ -144,8 +151,14 @@ final class TimerParser {
                 isPaused);
     }
 
-    private static void requireInRange(long time, boolean isDelay) {
-        if (isDelay && (time < 0 || time > DELAY_MICROS_MAX)) {
+    /// An import sets timers as paused, and must be able to bring any that exists.
+    private static void requireInRange(long time, boolean isDelay, boolean isPaused) {
+        if (!isDelay && time > 0 && time < DUE_MICROS_MIN && !isPaused) {
+            throw invalid(
+                    "timers.set.due_micros",
+                    "is %s, which looks like a delay or another unit; give a time from the year 1980 on, or a delay"
+                            .formatted(Instant.EPOCH.plus(time, ChronoUnit.MICROS)));
+        } else if (isDelay && (time < 0 || time > DELAY_MICROS_MAX)) {
             throw invalid("timers.set.delay_micros", "must be from 0 to 100 years");
         } else if (time < 0 || time >= DUE_MICROS_END) {
             throw invalid(

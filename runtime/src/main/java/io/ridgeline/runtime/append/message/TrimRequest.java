@@ -1,5 +1,6 @@
 package io.ridgeline.runtime.append.message;
 
+import static io.ridgeline.api.v1.Trim.FORCE_FIELD_NUMBER;
 import static io.ridgeline.api.v1.Trim.ID_FIELD_NUMBER;
 import static io.ridgeline.api.v1.Trim.KEEP_LAST_FIELD_NUMBER;
 import static io.ridgeline.api.v1.Trim.STREAM_FIELD_NUMBER;
@@ -17,13 +18,20 @@ import io.ridgeline.spi.event.Trim;
 import java.util.UUID;
 
 /// A `Trim` message. Its partition key may follow later in the request.
-record TrimRequest(UUID id, String stream, long lastVersion, long keepLast, boolean isTombstone) {
+record TrimRequest(
+        UUID id,
+        String stream,
+        long lastVersion,
+        long keepLast,
+        boolean isTombstone,
+        boolean isForced) {
     /// Parses the message in the current field.
     static TrimRequest parse(ProtoReader in, NameParser names) {
         UUID id = null;
         String stream = "";
         int extent = 0;
         long number = 0;
+        boolean isForced = false;
         int outer = in.enter();
         for (int field = in.field(); field != 0; field = in.field()) {
             switch (field) {
@@ -37,6 +45,7 @@ record TrimRequest(UUID id, String stream, long lastVersion, long keepLast, bool
                     extent = field;
                     in.skip();
                 }
+                case FORCE_FIELD_NUMBER -> isForced = in.number() != 0;
                 // It might protect some events.
                 default -> throw invalid("this server does not know field " + field);
             }
@@ -53,11 +62,11 @@ record TrimRequest(UUID id, String stream, long lastVersion, long keepLast, bool
                 throw invalid(
                         "metadata cannot have a tombstone of its own; it shares that of its stream");
             }
-            return new TrimRequest(id, stream, 0, 0, true);
+            return new TrimRequest(id, stream, 0, 0, true, isForced);
         }
         return extent == KEEP_LAST_FIELD_NUMBER
-                ? new TrimRequest(id, stream, Long.MAX_VALUE, number, false)
-                : new TrimRequest(id, stream, number, 0, false);
+                ? new TrimRequest(id, stream, Long.MAX_VALUE, number, false, isForced)
+                : new TrimRequest(id, stream, number, 0, false, isForced);
     }
 
     /// @param partitionKey empty for the stream
@@ -67,7 +76,12 @@ record TrimRequest(UUID id, String stream, long lastVersion, long keepLast, bool
                         partitionKey.isEmpty() ? MetadataStreams.subjectOf(stream) : partitionKey,
                         stream);
         Trim trim = isTombstone ? Trim.tombstone(key) : new Trim(key, lastVersion, keepLast);
-        return trim.toTransaction(id, nowMicros);
+        // No group gets metadata.
+        Trim.Kind kind =
+                MetadataStreams.isMetadata(stream)
+                        ? Trim.Kind.PLAIN
+                        : isForced ? Trim.Kind.FORCED : Trim.Kind.HELD;
+        return trim.toTransaction(kind, id, nowMicros);
     }
 
     private static RefusedException invalid(String problem) {

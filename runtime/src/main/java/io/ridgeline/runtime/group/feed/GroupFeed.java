@@ -215,7 +215,8 @@ public final class GroupFeed implements EventFeed {
 
         private boolean isSelectedAndTrimmed(StoredEvent event) {
             return trimmed != null
-                    && trimmed.contains(event, begun)
+                    && (trimmed.contains(event, begun)
+                            || GroupSelection.isImportedGap(event.content()))
                     && selection.hasSource(event.transaction(), event.content());
         }
 

@@ -3,6 +3,7 @@ package io.ridgeline.runtime.group.feed;
 import static io.ridgeline.api.forms.ReservedNames.PROJECTION_LABEL;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.ridgeline.api.forms.ReservedNames;
 import io.ridgeline.api.v1.Filter;
 import io.ridgeline.api.v1.GroupAffinity;
 import io.ridgeline.api.v1.GroupDefinition;
@@ -20,6 +21,7 @@ import io.ridgeline.runtime.refusal.Require;
 import io.ridgeline.runtime.wire.QueryParser;
 import io.ridgeline.spi.codec.MalformedDataException;
 import io.ridgeline.spi.event.Events;
+import io.ridgeline.spi.event.Ordinals;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
 import java.nio.ByteBuffer;
@@ -53,10 +55,33 @@ public final class GroupSelection {
 
     private final GroupDefinition definition;
     private final EventFilter filter;
+    private final long createdOrdinal;
 
     private GroupSelection(GroupDefinition definition) {
+        this(definition, EventFilter.of(definition.getFilter()), Long.MAX_VALUE);
+    }
+
+    private GroupSelection(GroupDefinition definition, EventFilter filter, long createdOrdinal) {
         this.definition = definition;
-        filter = EventFilter.of(definition.getFilter());
+        this.filter = filter;
+        this.createdOrdinal = createdOrdinal;
+    }
+
+    /// {@return the same selection, with the events that trims hold for a group}
+    ///
+    /// @param groupId the id of that group, which is the time of its creation
+    public GroupSelection ofGroup(long groupId) {
+        return new GroupSelection(definition, filter, createdOrdinal(groupId));
+    }
+
+    /// {@return the last ordinal before the creation of a group; −1 if its time is 0}
+    public static long createdOrdinal(long createdMicros) {
+        return createdMicros == 0 ? -1 : Ordinals.atMicros(createdMicros) - 1;
+    }
+
+    /// {@return the ordinal after which trims hold their events for this selection}
+    public long createdOrdinal() {
+        return createdOrdinal;
     }
 
     /// {@return the selection of a request, in a form that is equal for the same events}
@@ -225,7 +250,14 @@ public final class GroupSelection {
         return hasSource(transaction, event)
                 && (!SystemNames.isSystemEvent(event.type())
                         || (wantsNotices() && NoticeStreams.contains(event.stream())))
+                && !isImportedGap(event)
                 && filter.matches(event);
+    }
+
+    /// {@return whether an event only stands for one that was trimmed before an import} The import
+    /// trims it at once.
+    static boolean isImportedGap(Events event) {
+        return event.type().equals(ReservedNames.TRIMMED_BEFORE_IMPORT_TYPE);
     }
 
     boolean hasSource(Transaction transaction, Events event) {
@@ -254,13 +286,15 @@ public final class GroupSelection {
                 definition.getStream().isEmpty()
                         ? streams.stream().map(StreamKey::stream).toList()
                         : List.of(definition.getStream());
-        return names.isEmpty() || names.size() > NARROWING_STREAMS_MAX
-                ? filter
-                : EventFilter.of(
-                        definition.getFilter().toBuilder()
-                                .clearStreamPrefixes()
-                                .addAllStreamPrefixes(names)
-                                .build());
+        EventFilter narrowed =
+                names.isEmpty() || names.size() > NARROWING_STREAMS_MAX
+                        ? filter
+                        : EventFilter.of(
+                                definition.getFilter().toBuilder()
+                                        .clearStreamPrefixes()
+                                        .addAllStreamPrefixes(names)
+                                        .build());
+        return narrowed.withHeldSince(createdOrdinal);
     }
 
     /// {@return the definition for people, such as `shared, prefix order-`}

@@ -62,6 +62,9 @@ final class GroupAwaits {
     }
 
     private static @Nullable RefusedException obstacle(Group group, GroupPlaces.Write write) {
+        if (!group.gap().isEmpty()) {
+            return GroupRefusals.gap(group);
+        }
         ParkedStream blocking =
                 relevant(group, write)
                         .filter(stream -> stream.isParked() && stream.ordinal() <= write.ordinal())

@@ -3,11 +3,13 @@ package io.ridgeline.runtime.group.leader;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.UnknownFieldSet;
 import io.ridgeline.api.v1.AdvanceGroupRequest;
+import io.ridgeline.api.v1.ChangeGroupAccessRequest;
 import io.ridgeline.api.v1.CreateGroupRequest;
 import io.ridgeline.api.v1.DeleteGroupRequest;
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.v1.GetGroupRequest;
 import io.ridgeline.api.v1.GroupChange;
+import io.ridgeline.api.v1.GroupDefinition;
 import io.ridgeline.api.v1.GroupStatus;
 import io.ridgeline.api.v1.ListGroupsRequest;
 import io.ridgeline.api.v1.ListGroupsResponse;
@@ -23,6 +25,7 @@ import io.ridgeline.engine.group.leader.GroupLeader;
 import io.ridgeline.runtime.access.FairShare;
 import io.ridgeline.runtime.group.feed.GroupOrigin;
 import io.ridgeline.runtime.group.feed.GroupSelection;
+import io.ridgeline.runtime.wire.PrefixParser;
 import java.util.Objects;
 
 /// Carries out one request on the leader's state. For the leader's thread; throws
@@ -41,6 +44,7 @@ final class GroupCommands {
     private final GroupStatuses statuses;
     private final DefinitionMemory definitions;
     private final LeaderRequest request;
+    private final GroupOwnership ownership;
     private long groupId;
 
     GroupCommands(
@@ -52,6 +56,7 @@ final class GroupCommands {
         this.statuses = statuses;
         this.definitions = definitions;
         this.request = request;
+        ownership = new GroupOwnership(statuses.context(), request.requester());
     }
 
     /// {@return the answer to any request but `AWAIT`}
@@ -66,10 +71,14 @@ final class GroupCommands {
                     case PAUSE ->
                             setPaused(
                                     group(request.as(PauseGroupRequest.parser()).getGroup()), true);
-                    case RESUME ->
-                            setPaused(
-                                    group(request.as(ResumeGroupRequest.parser()).getGroup()),
-                                    false);
+                    case RESUME -> resume(request.as(ResumeGroupRequest.parser()));
+                    case GAP -> addGap(request.as(GroupStatus.parser()));
+                    case ACCESS -> {
+                        ChangeGroupAccessRequest wanted =
+                                request.as(ChangeGroupAccessRequest.parser());
+                        Group group = group(wanted.getGroup());
+                        yield change(group, ownership.change(group, wanted));
+                    }
                     case RESET -> reset(request.as(ResetGroupRequest.parser()));
                     case ADVANCE -> advance(request.as(AdvanceGroupRequest.parser()));
                     case DELETE -> delete(request.as(DeleteGroupRequest.parser()));
@@ -120,7 +129,7 @@ final class GroupCommands {
     }
 
     private GroupChange create(CreateGroupRequest create) {
-        GroupSelection wanted = GroupSelection.of(create.getDefinition());
+        GroupSelection wanted = selectionOf(create);
         if (leader.groups().containsKey(create.getGroup())) {
             Group group = group(create.getGroup());
             if (create.hasExpectExisting() && !create.getExpectExisting()) {
@@ -152,8 +161,21 @@ final class GroupCommands {
                         wanted.settings(retries),
                         origin.after(),
                         origin.places());
+        ownership.onCreated(group);
         groupId = group.id();
         return change(group, true);
+    }
+
+    /// A request that repeats the stored prefixes of a group means these, even with a `*`.
+    private GroupSelection selectionOf(CreateGroupRequest create) {
+        GroupDefinition given = create.getDefinition();
+        GroupSelection literal = GroupSelection.of(given);
+        Group existing = leader.groups().get(create.getGroup());
+        return existing != null
+                        && literal.hasSameEventsAndMode(statuses.lags().of(existing).selection)
+                ? literal
+                : GroupSelection.of(
+                        given.toBuilder().setFilter(PrefixParser.parse(given.getFilter())).build());
     }
 
     private void reserve(String group, GroupSelection selection) {
@@ -204,6 +226,7 @@ final class GroupCommands {
         boolean isChanged =
                 !updated.definition().equals(stored.definition()) || !after.equals(before);
         if (isChanged) {
+            ownership.requireMemberOrOperator(group);
             reserve(group.name(), updated);
             group.setSettings(updated.settings(after));
         }
@@ -236,6 +259,25 @@ final class GroupCommands {
         return change(group, changes);
     }
 
+    private GroupChange resume(ResumeGroupRequest resume) {
+        Group group = group(resume.getGroup());
+        boolean accepts = resume.getAcceptGap() && !group.gap().isEmpty();
+        if (accepts) {
+            group.setGap("");
+        }
+        return change(group, setPaused(group, false).getChanged() || accepts);
+    }
+
+    /// @param wanted has the name of the group, and the gap
+    private GroupChange addGap(GroupStatus wanted) {
+        Group group = group(wanted.getName());
+        boolean isFirst = group.gap().isEmpty();
+        if (isFirst) {
+            group.setGap(wanted.getGap());
+        }
+        return change(group, isFirst);
+    }
+
     private GroupChange reset(ResetGroupRequest reset) {
         Group group = group(reset.getGroup());
         if (!reset.getDryRun()) {
@@ -247,6 +289,7 @@ final class GroupCommands {
 
     private GroupChange advance(AdvanceGroupRequest advance) {
         Group group = group(advance.getGroup());
+        ownership.requireMember(group);
         long before = group.checkpoint();
         if (!group.advance(Objects.requireNonNull(request.origin()).after())) {
             throw GroupRefusals.cannotAdvance(group);

@@ -84,13 +84,15 @@ public final class GroupRefusals {
                         .formatted(group.name(), obstacle));
     }
 
-    /// {@return the error while the leader may be a node that does not know `AdvanceGroup`}
-    public static RefusedException advanceBeforeUpgrade(String group) {
+    /// {@return the error while the leader may be a node that does not know a request}
+    ///
+    /// @param action such as `advance`
+    public static RefusedException beforeUpgrade(String action, String group) {
         return of(
                 ErrorCode.UPGRADE_REQUIRED,
                 group,
-                "cannot advance group %s; upgrade all nodes, and run 'ridgeline upgrade finish'"
-                        .formatted(group));
+                "cannot %s group %s; upgrade all nodes, and run 'ridgeline upgrade finish'"
+                        .formatted(action, group));
     }
 
     static RefusedException tooManyGroups(String group) {
@@ -137,6 +139,14 @@ public final class GroupRefusals {
                 group.name(),
                 "group %1$s is paused (%2$s); continue with 'ridgeline group resume %1$s'"
                         .formatted(group.name(), group.pauseReason()));
+    }
+
+    static RefusedException gap(Group group) {
+        return of(
+                ErrorCode.GROUP_BLOCKED,
+                group.name(),
+                "group %1$s has a gap: %2$s; repair what depends on them, and run 'ridgeline group resume %1$s --accept-gap'"
+                        .formatted(group.name(), group.gap()));
     }
 
     static RefusedException stopped(Group group) {

@@ -7,6 +7,7 @@ import io.ridgeline.api.v1.GroupStatus;
 import io.ridgeline.api.v1.RetryPolicy;
 import io.ridgeline.engine.group.Assignment;
 import io.ridgeline.engine.group.GroupSettings;
+import io.ridgeline.engine.group.Report;
 import io.ridgeline.engine.group.leader.Group;
 import io.ridgeline.engine.group.leader.MemberState;
 import io.ridgeline.runtime.context.NodeContext;
@@ -26,7 +27,7 @@ record GroupStatuses(NodeContext context, LagMonitor lags) {
         for (MemberState member : group.members()) {
             List<Assignment.Range> ranges = group.rangesOf(member);
             status.addMembersBuilder()
-                    .mergeFrom(profileOf(member))
+                    .mergeFrom(profileOf(member.activity()))
                     .setName(member.name())
                     .setNode(member.node() == null ? "" : member.node().name())
                     .setGeneration(
@@ -39,11 +40,11 @@ record GroupStatuses(NodeContext context, LagMonitor lags) {
         return status.build();
     }
 
-    private static GroupMemberStatus profileOf(MemberState member) {
+    static GroupMemberStatus profileOf(Report.Activity activity) {
         try {
-            return GroupMemberStatus.parseFrom(member.activity().profile().duplicate());
+            return GroupMemberStatus.parseFrom(activity.profile().duplicate());
         } catch (InvalidProtocolBufferException _) {
-            // Nothing depends on a profile, so a defect of another node must not stop the leader.
+            // A defect of another node must not stop the leader.
             return GroupMemberStatus.getDefaultInstance();
         }
     }
@@ -58,6 +59,10 @@ record GroupStatuses(NodeContext context, LagMonitor lags) {
                         .setRetries(retries(group.settings()))
                         .setState(state(group))
                         .setPauseReason(group.pauseReason())
+                        .setGap(group.gap())
+                        .setOwner(group.access().owner())
+                        .addAllGrants(group.access().grants())
+                        .setCreatedMicros(group.id())
                         .setCheckpointOrdinal(checkpoint)
                         .setCheckpointMicros(
                                 Ordinals.isTimed(checkpoint) ? Ordinals.toMicros(checkpoint) : 0)

@@ -1,7 +1,6 @@
 package io.ridgeline.runtime.group.leader;
 
 import io.ridgeline.api.v1.ErrorCode;
-import io.ridgeline.engine.Protocol;
 import io.ridgeline.engine.group.Directive;
 import io.ridgeline.engine.group.GroupCodec;
 import io.ridgeline.engine.group.Report;
@@ -11,6 +10,7 @@ import io.ridgeline.runtime.context.PeerRequests;
 import io.ridgeline.runtime.group.feed.NewEventWatcher;
 import io.ridgeline.runtime.memory.MemoryBudget;
 import io.ridgeline.runtime.read.ReadService;
+import io.ridgeline.runtime.read.ReadSnapshot;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
@@ -34,6 +34,7 @@ public final class LeaderLink {
     private static final int SHORT_MESSAGE_BYTES = 16 << 10;
 
     private final NodeContext context;
+    private final ReadService reads;
     private final LeaderLoop loop;
     private final PeerRequests<LeaderRequest.Answer> requests;
     private final Consumer<Directive> members;
@@ -53,6 +54,7 @@ public final class LeaderLink {
             Duration history,
             Consumer<Directive> members) {
         this.context = context;
+        this.reads = reads;
         this.members = members;
         retries = context.threads().lastingTimer("group-retries");
         LeaderLoop leader = new LeaderLoop(context, reads, watcher, memory, history, this::direct);
@@ -96,9 +98,17 @@ public final class LeaderLink {
         return GroupStream.hasFinishedUpgrade(context);
     }
 
-    /// {@return whether all nodes know [LeaderRequest.Kind#ADVANCE], which came with timers}
-    public boolean canAdvance() {
-        return GroupStream.logVersion(context) >= Protocol.TIMERS;
+    /// {@return whether every possible leader knows the requests of a protocol version} Blocks at a
+    /// node without a replica, which has to ask.
+    public boolean speaks(int version) {
+        return GroupStream.logVersion(context) >= version
+                || new ReadSnapshot(reads)
+                                .of(GroupStream.KEY)
+                                .partitions()
+                                .getLast()
+                                .published()
+                                .logVersion()
+                        >= version;
     }
 
     /// Sends a report, which may be lost.

@@ -7,6 +7,8 @@ import com.google.protobuf.Parser;
 import io.ridgeline.api.v1.Error;
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.engine.group.GroupCodec;
+import io.ridgeline.runtime.access.CallAccess;
+import io.ridgeline.runtime.access.Permission;
 import io.ridgeline.runtime.group.feed.GroupOrigin;
 import io.ridgeline.runtime.group.feed.GroupPlaces;
 import io.ridgeline.runtime.refusal.Refusal;
@@ -20,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param message the request of the API
 /// @param prefixes the streams to which the caller is limited; empty for all
+/// @param requester the caller
 /// @param origin the start of a new group, or of one that is reset or advanced. Without it,
 ///   `CREATE` only accepts an existing group
 /// @param write the write to wait for
@@ -27,6 +30,7 @@ public record LeaderRequest(
         Kind kind,
         ByteString message,
         List<String> prefixes,
+        Requester requester,
         @Nullable GroupOrigin origin,
         GroupPlaces.Write write) {
     /// The order of the constants is sent to other nodes.
@@ -42,13 +46,20 @@ public record LeaderRequest(
         DELETE,
         RETRY,
         SKIP,
-        ADVANCE;
+        ADVANCE,
+        GAP,
+        ACCESS;
 
         /// {@return whether a second execution would have another effect, or another answer}
         boolean isUnsafeToRepeat() {
             return this == RESET || this == DELETE || this == RETRY || this == SKIP;
         }
     }
+
+    /// The user behind a request.
+    ///
+    /// @param user empty if logins are off, or if the request comes from an earlier release
+    public record Requester(String user, boolean isOperator) {}
 
     /// The leader's answer.
     ///
@@ -93,22 +104,39 @@ public record LeaderRequest(
         }
     }
 
-    /// {@return a request without places}
-    public static LeaderRequest of(Kind kind, MessageLite message, List<String> prefixes) {
+    /// {@return a request without places, for the streams that the caller may see}
+    public static LeaderRequest of(Kind kind, MessageLite message, CallAccess caller) {
+        return of(kind, message, caller, caller.streamPrefixes());
+    }
+
+    /// {@return a request without places, for the streams that the caller may operate}
+    public static LeaderRequest ofOperator(Kind kind, MessageLite message, CallAccess caller) {
+        return of(
+                kind,
+                message,
+                caller,
+                caller.operatesAllStreams() && caller.user().has(Permission.OPERATE)
+                        ? List.of()
+                        : caller.streamPrefixes());
+    }
+
+    private static LeaderRequest of(
+            Kind kind, MessageLite message, CallAccess caller, List<String> prefixes) {
         return new LeaderRequest(
                 kind,
                 message.toByteString(),
                 prefixes,
+                new Requester(caller.userName(), caller.user().has(Permission.OPERATE)),
                 null,
                 new GroupPlaces.Write(-1, List.of(), -1));
     }
 
     public LeaderRequest with(GroupOrigin start) {
-        return new LeaderRequest(kind, message, prefixes, start, write);
+        return new LeaderRequest(kind, message, prefixes, requester, start, write);
     }
 
     public LeaderRequest with(GroupPlaces.Write awaited) {
-        return new LeaderRequest(kind, message, prefixes, origin, awaited);
+        return new LeaderRequest(kind, message, prefixes, requester, origin, awaited);
     }
 
     <Q> Q as(Parser<Q> parser) {
@@ -134,19 +162,26 @@ public record LeaderRequest(
         }
         out.zigzag(write.ordinal());
         GroupCodec.list(write.streams(), out, GroupCodec::stream);
-        // Earlier releases end before it.
+        // Earlier releases end before one of these fields.
         out.zigzag(write.firstOrdinal());
+        out.string(requester.user());
+        GroupCodec.flag(requester.isOperator(), out);
     }
 
     static LeaderRequest decode(ByteReader in) {
-        return new LeaderRequest(
-                GroupCodec.constant(in, Kind.values()),
-                ByteString.copyFrom(GroupCodec.bytes(in)),
-                in.strings(),
-                in.flag() ? GroupOrigin.of(in.zigzag(), GroupCodec.bytes(in)) : null,
+        Kind kind = GroupCodec.constant(in, Kind.values());
+        ByteString message = ByteString.copyFrom(GroupCodec.bytes(in));
+        List<String> prefixes = in.strings();
+        GroupOrigin origin = in.flag() ? GroupOrigin.of(in.zigzag(), GroupCodec.bytes(in)) : null;
+        GroupPlaces.Write write =
                 new GroupPlaces.Write(
                         in.zigzag(),
                         GroupCodec.list(in, GroupCodec::stream),
-                        in.remaining() > 0 ? in.zigzag() : -1));
+                        in.remaining() > 0 ? in.zigzag() : -1);
+        Requester requester =
+                in.remaining() > 0
+                        ? new Requester(in.string(), in.flag())
+                        : new Requester("", false);
+        return new LeaderRequest(kind, message, prefixes, requester, origin, write);
     }
 }

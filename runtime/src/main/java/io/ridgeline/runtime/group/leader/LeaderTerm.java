@@ -89,7 +89,20 @@ final class LeaderTerm implements GroupLeader.Host {
     }
 
     void onReport(NodeId from, Report report) {
-        leader.onReport(from, errors.extract(report), System.nanoTime());
+        if (report.isLeaving() || isAdmitted(report)) {
+            leader.onReport(from, errors.extract(report), System.nanoTime());
+        } else {
+            // The member keeps its streams until it has left, or its lease has ended (G1).
+            send(from, new Directive.Removed(report.session().id(), false));
+        }
+    }
+
+    /// The member's node has checked this when it joined, but the access may have changed since.
+    private boolean isAdmitted(Report report) {
+        Group group = leader.groups().get(report.session().group());
+        return group == null
+                || group.access().isOpen()
+                || group.access().admits(GroupStatuses.profileOf(report.activity()).getUser());
     }
 
     void onRequest(LeaderRequest request, Consumer<LeaderRequest.Answer> reply) {

@@ -4,6 +4,7 @@ import io.ridgeline.engine.group.ParkedStream;
 import io.ridgeline.engine.group.Report;
 import io.ridgeline.engine.group.leader.GroupLeader;
 import io.ridgeline.engine.request.AppendResult;
+import io.ridgeline.runtime.access.CallAccess;
 import io.ridgeline.runtime.access.InternalStreams;
 import io.ridgeline.runtime.append.InternalAppend;
 import io.ridgeline.runtime.context.NodeContext;
@@ -114,17 +115,29 @@ public final class ParkedErrors {
         return error.idLow();
     }
 
-    /// {@return parked streams with their errors, which are empty if they are erased} Blocks.
+    /// {@return parked streams with their errors, which are empty if they are erased, or if the
+    /// caller may not read the event that they could quote} Blocks.
     ///
     /// @throws RefusedException if the errors cannot be read
     public static List<io.ridgeline.api.v1.ParkedStream> fillIn(
-            List<io.ridgeline.api.v1.ParkedStream> streams, ReadService reads) {
+            List<io.ridgeline.api.v1.ParkedStream> streams, ReadService reads, CallAccess caller) {
         if (streams.isEmpty()) {
             return streams;
         }
         InternalStreamReader errors =
                 InternalStreamReader.linearizable(reads, STREAM, READ_TIMEOUT);
-        return streams.stream().map(each -> withError(each, errors)).toList();
+        return streams.stream()
+                .map(each ->
+                        caller.mayRead(each.getStream())
+                                ? withError(each, errors)
+                                : withoutError(each))
+                .toList();
+    }
+
+    /// {@return a parked stream without the error that an old release has stored in its group}
+    public static io.ridgeline.api.v1.ParkedStream withoutError(
+            io.ridgeline.api.v1.ParkedStream parked) {
+        return parked.toBuilder().clearError().build();
     }
 
     private static io.ridgeline.api.v1.ParkedStream withError(

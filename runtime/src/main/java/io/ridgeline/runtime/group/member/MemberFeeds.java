@@ -8,14 +8,13 @@ import io.ridgeline.runtime.group.feed.GroupFeed;
 import io.ridgeline.runtime.group.feed.GroupOrigin;
 import io.ridgeline.runtime.group.feed.GroupSelection;
 import io.ridgeline.runtime.group.feed.NewEventWatcher;
+import io.ridgeline.runtime.read.HeldEvents;
 import io.ridgeline.runtime.read.InternalStreamReader;
-import io.ridgeline.runtime.read.position.LocalPartitions;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.StreamKey;
-import io.ridgeline.spi.storage.Direction;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -107,42 +106,40 @@ final class MemberFeeds {
     /// {@return the placeholder of an event that [is gone][#isGone]; null unless it is trimmed, and
     /// the member has asked for those}
     byte @Nullable [] trimmedPlaceholder(StreamKey stream, long version, long ordinal) {
-        LocalPartitions partitions = node.reads().scope().partitions();
-        return reportsTrimmed
-                        && version
-                                < InternalStreamReader.published(partitions, stream).firstVersion()
+        return reportsTrimmed && version < firstVersion(events(stream))
                 ? GroupFeed.trimmedPlaceholder(stream, version, ordinal)
                 : null;
     }
 
-    /// {@return whether an event that a feed has passed on is erased, skipped or trimmed by now} A
+    /// {@return whether an event that a feed has passed on is erased, skipped or freed by now} A
     /// trim can hide an erasure.
     boolean isGone(StreamKey stream, long version, long ordinal) {
-        LocalPartitions partitions = node.reads().scope().partitions();
-        InternalStreamReader events = InternalStreamReader.published(partitions, stream);
+        HeldEvents events = events(stream);
         // A notice comes under the name of its subject.
-        return (version < events.firstVersion()
+        StreamKey notices = new StreamKey(stream.partitionKey(), NoticeStreams.of(stream.stream()));
+        return (version < firstVersion(events)
                         || typeAt(events, version, ordinal).equals(HiddenEvents.PLACEHOLDER_TYPE))
-                && typeAt(
-                                InternalStreamReader.published(
-                                        partitions,
-                                        new StreamKey(
-                                                stream.partitionKey(),
-                                                NoticeStreams.of(stream.stream()))),
-                                version,
-                                ordinal)
-                        .isEmpty();
+                && typeAt(events(notices), version, ordinal).isEmpty();
+    }
+
+    private HeldEvents events(StreamKey stream) {
+        return InternalStreamReader.published(node.reads().scope().partitions(), stream).held();
+    }
+
+    /// {@return the lowest version that the group can get}
+    private long firstVersion(HeldEvents events) {
+        return Math.max(events.freedEnd(), events.firstVersionAt(selection.createdOrdinal()));
     }
 
     /// {@return the type of an event; empty if the stream has no such event}
-    private static String typeAt(InternalStreamReader stream, long version, long ordinal) {
+    private String typeAt(HeldEvents events, long version, long ordinal) {
         StringBuilder type = new StringBuilder();
-        stream.scan(
+        events.scan(
                 version,
-                Direction.FORWARD,
-                event -> {
-                    if (event.ordinal() == ordinal) {
-                        type.append(event.content().type());
+                selection.createdOrdinal(),
+                (_, event, found) -> {
+                    if (found == ordinal) {
+                        type.append(event.type());
                     }
                     return false;
                 });

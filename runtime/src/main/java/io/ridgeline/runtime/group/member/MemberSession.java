@@ -62,7 +62,8 @@ final class MemberSession implements Dispatcher.Host {
         if (join.getGroupId() != 0 && join.getGroupId() != session.groupId()) {
             throw GroupRefusals.replaced(group);
         }
-        GroupSelection selection = GroupSelection.of(status.getDefinition());
+        GroupSelection selection =
+                GroupSelection.of(status.getDefinition()).ofGroup(session.groupId());
         GroupSettings settings = selection.settings(status.getRetries());
         resumes = ResumeRequests.of(node.places(), join, settings);
         if (join.getReportsTrimmed()) {

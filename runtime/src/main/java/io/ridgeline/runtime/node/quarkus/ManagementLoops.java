@@ -1,5 +1,7 @@
 package io.ridgeline.runtime.node.quarkus;
 
+import io.netty.channel.Channel;
+import io.netty.handler.ssl.SslContext;
 import io.quarkus.runtime.ShutdownEvent;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -8,11 +10,13 @@ import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.impl.HttpServerImpl;
 import io.vertx.core.impl.VertxInternal;
+import io.vertx.core.net.impl.TCPServerBase;
 import jakarta.annotation.Priority;
 import jakarta.enterprise.event.Observes;
 import jakarta.inject.Singleton;
 import java.lang.reflect.Field;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.eclipse.microprofile.config.ConfigProvider;
@@ -30,6 +34,9 @@ public final class ManagementLoops {
     /// The field of [HttpServerImpl] that has its settings. No method returns them.
     public static final String OPTIONS_FIELD = "options";
 
+    /// The field of [TCPServerBase] that has its listening socket.
+    public static final String SOCKET_FIELD = "bindFuture";
+
     private final VertxInternal vertx;
     private final List<HttpServer> added = new CopyOnWriteArrayList<>();
 
@@ -38,10 +45,14 @@ public final class ManagementLoops {
     }
 
     /// Adds the other event loops, and waits until they listen. Call it once the port is bound.
-    public void start() {
+    ///
+    /// @param optionalTls for clients that begin a handshake, if the port itself is plain
+    public void start(Optional<SslContext> optionalTls) {
         int loops =
                 ConfigProvider.getConfig().getValue("quarkus.grpc.server.instances", Integer.class);
         for (HttpServerImpl first : vertx.sharedHttpServers().values()) {
+            optionalTls.ifPresent(
+                    tls -> socketOf(first).pipeline().addFirst(new OptionalTlsAcceptor(tls)));
             for (int i = 1; i < Math.max(2, loops); i++) {
                 added.add(listenBeside(first));
             }
@@ -60,10 +71,18 @@ public final class ManagementLoops {
     }
 
     private static HttpServerOptions optionsOf(HttpServerImpl server) {
+        return (HttpServerOptions) read(server, HttpServerImpl.class, OPTIONS_FIELD);
+    }
+
+    private static Channel socketOf(HttpServerImpl server) {
+        return (Channel) ((Future<?>) read(server, TCPServerBase.class, SOCKET_FIELD)).result();
+    }
+
+    private static Object read(HttpServerImpl server, Class<?> owner, String name) {
         try {
-            Field options = HttpServerImpl.class.getDeclaredField(OPTIONS_FIELD);
-            options.setAccessible(true);
-            return (HttpServerOptions) options.get(server);
+            Field field = owner.getDeclaredField(name);
+            field.setAccessible(true);
+            return field.get(server);
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException("Vert.x has changed its HTTP server", e);
         }

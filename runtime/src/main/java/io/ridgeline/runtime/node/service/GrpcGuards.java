@@ -3,6 +3,7 @@ package io.ridgeline.runtime.node.service;
 import io.grpc.Codec;
 import io.grpc.DecompressorRegistry;
 import io.grpc.netty.NettyServerBuilder;
+import io.netty.handler.ssl.SslContext;
 import io.ridgeline.runtime.access.AccessControl;
 import io.ridgeline.runtime.access.AccessInterceptor;
 import io.ridgeline.runtime.access.OpenCalls;
@@ -15,6 +16,7 @@ import io.ridgeline.runtime.node.Node;
 import io.ridgeline.runtime.thread.NodeThreads;
 import io.ridgeline.runtime.wire.LimitedGzipDecompressor;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /// The guards of the gRPC server: encryption, access control, and limits for requests.
@@ -47,8 +49,18 @@ final class GrpcGuards {
         this.openCalls = openCalls;
     }
 
+    /// {@return the context of a node that accepts connections both with and without TLS}
+    Optional<SslContext> optionalTls() {
+        return tls.context().filter(_ -> node.configuration().values().tls().mesh());
+    }
+
     void addTo(NettyServerBuilder builder) {
-        tls.context().ifPresent(builder::sslContext);
+        Optional<SslContext> optional = optionalTls();
+        if (optional.isPresent()) {
+            builder.protocolNegotiator(new OptionalTlsNegotiator(optional.get()));
+        } else {
+            tls.context().ifPresent(builder::sslContext);
+        }
         // The interceptor that is added last is the first to see a call.
         builder.addStreamTracerFactory(limiter)
                 .intercept(new AccessInterceptor(access, openCalls))

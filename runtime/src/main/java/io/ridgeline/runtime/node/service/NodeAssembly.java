@@ -3,6 +3,7 @@ package io.ridgeline.runtime.node.service;
 import io.grpc.BindableService;
 import io.grpc.ServerInterceptor;
 import io.grpc.netty.NettyServerBuilder;
+import io.netty.handler.ssl.SslContext;
 import io.ridgeline.runtime.access.AccessControl;
 import io.ridgeline.runtime.access.OpenCalls;
 import io.ridgeline.runtime.access.audit.AuditLog;
@@ -10,6 +11,7 @@ import io.ridgeline.runtime.call.HttpRequests;
 import io.ridgeline.runtime.config.NodeConfiguration;
 import io.ridgeline.runtime.config.RidgelineConfig;
 import io.ridgeline.runtime.erasure.ErasureService;
+import io.ridgeline.runtime.memory.MemoryUse;
 import io.ridgeline.runtime.monitoring.Diagnostics;
 import io.ridgeline.runtime.monitoring.MonitoringCalls;
 import io.ridgeline.runtime.monitoring.NodeMetrics;
@@ -29,6 +31,7 @@ import io.ridgeline.runtime.timer.TimerService;
 import io.vertx.ext.web.Router;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -108,7 +111,8 @@ public final class NodeAssembly {
                 new TimerService(
                         features.context(),
                         features.reads(),
-                        () -> Require.started(node.running()).storage());
+                        () -> Require.started(node.running()).storage(),
+                        features.memory().share(MemoryUse.APPENDS));
         RankService ranks = new RankService(features.context(), features.reads());
         OpenCalls openCalls = new OpenCalls(access);
         stores =
@@ -218,6 +222,11 @@ public final class NodeAssembly {
     /// {@return the interceptor of [#services]} Quarkus creates it as a bean.
     public ServerInterceptor serviceInterceptor() {
         return new ClusterIdInterceptor(this);
+    }
+
+    /// {@return the context of a node that accepts connections both with and without TLS}
+    public Optional<SslContext> optionalTls() {
+        return guards.optionalTls();
     }
 
     /// Adds encryption, access control, limits and the fronts to the gRPC server. Call it for each

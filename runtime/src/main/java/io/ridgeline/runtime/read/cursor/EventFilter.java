@@ -36,11 +36,13 @@ public final class EventFilter {
     private final long createdFromMicros;
     private final boolean wantsNotices;
     private final boolean wantsDeleted;
+    private final long heldSince;
     private final @Nullable Predicate<String> streamPattern;
     private final @Nullable Predicate<String> typePattern;
 
     private EventFilter(Filter filter) {
         wantsDeleted = false;
+        heldSince = Long.MAX_VALUE;
         given = filter;
         streamPrefixes = List.copyOf(filter.getStreamPrefixesList());
         query = QueryParser.parse(filter);
@@ -56,7 +58,8 @@ public final class EventFilter {
                         .collect(java.util.stream.Collectors.toUnmodifiableSet());
     }
 
-    private EventFilter(EventFilter compiled, boolean wantsDeleted) {
+    private EventFilter(EventFilter compiled, boolean wantsDeleted, long heldSince) {
+        this.heldSince = heldSince;
         this.wantsDeleted = wantsDeleted;
         given = compiled.given;
         streamPrefixes = compiled.streamPrefixes;
@@ -80,7 +83,7 @@ public final class EventFilter {
     /// {@return a filter that also matches the placeholders of deleted events, by their stream and
     /// original type} Only a scan of several partitions delivers those of trimmed events.
     public EventFilter withDeleted() {
-        return new EventFilter(this, true);
+        return new EventFilter(this, true, heldSince);
     }
 
     /// {@return a filter like [#withDeleted] that also matches the gaps of imported streams} Their
@@ -90,7 +93,20 @@ public final class EventFilter {
         if (!types.isEmpty()) {
             widened.addTypes(ReservedNames.TRIMMED_BEFORE_IMPORT_TYPE);
         }
-        return of(widened.build()).withDeleted();
+        return new EventFilter(of(widened.build()), true, heldSince);
+    }
+
+    /// {@return a filter for a consumer group, which also gets the events that later trims hold}
+    /// Only a scan of several partitions delivers those.
+    ///
+    /// @param createdOrdinal the time at which the group was created
+    public EventFilter withHeldSince(long createdOrdinal) {
+        return new EventFilter(this, wantsDeleted, createdOrdinal);
+    }
+
+    /// {@return the argument of [#withHeldSince]; `Long.MAX_VALUE` for any other reader}
+    long heldSince() {
+        return heldSince;
     }
 
     boolean wantsDeleted() {

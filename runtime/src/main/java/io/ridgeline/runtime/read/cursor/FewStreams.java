@@ -75,7 +75,7 @@ final class FewStreams {
         for (Partition partition : own.partition().withAncestors()) {
             PartitionView state = partition.published();
             // After a loss, also one before a backup, a stream may lack its version 0.
-            if (state.history() > 0
+            if (state.historyOfLastLoss() > 0
                     || state.origin() != null
                     || !partition.servesReads()
                     || !state.readable()) {

@@ -38,6 +38,7 @@ public final class PartitionCursor {
     private long next;
 
     private boolean showsDeleted;
+    private long heldSince = Long.MAX_VALUE;
 
     /// Whether events were omitted since the last one that was delivered.
     private boolean isAfterGap;
@@ -104,6 +105,7 @@ public final class PartitionCursor {
         if (filtered == null && stream == null && query == null) {
             filtered = FilteredLog.of(direction, filter);
             showsDeleted = filter.wantsDeleted();
+            heldSince = filter.heldSince();
         }
     }
 
@@ -236,7 +238,10 @@ public final class PartitionCursor {
                 filtered == null
                         ? log.transactions(sequence, direction, bytesMax)
                         : filtered.read(log, sequence, end.lastSequence(), bytesMax);
-        HiddenEvents hidden = log.hiddenAmong(entries);
+        HiddenEvents hidden =
+                heldSince == Long.MAX_VALUE
+                        ? log.hiddenAmong(entries)
+                        : log.hiddenFromGroup(entries, heldSince);
         return new MergeSource.Page(entries, showsDeleted ? hidden.showingDeleted() : hidden);
     }
 

@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 final class FetchCodec {
     private static final List<Kind> KINDS = List.of(Kind.values());
 
+    private static final int COPY_MARK = Integer.MAX_VALUE;
+    private static final int OLDER_COPY_MARK = Integer.MAX_VALUE - 1;
+
     private FetchCodec() {}
 
     /// The kinds of requests. Their positions are part of the protocol.
@@ -126,7 +129,7 @@ final class FetchCodec {
         out.zigzag(view.lastSequence());
         out.u8(view.readable() ? 1 : 0);
         list(view.skipped().all(), out, FetchCodec::skipped);
-        list(view.forks(), out, FetchCodec::fork);
+        list(withMarksOfCopies(view.forks()), out, FetchCodec::fork);
         optional(view.origin(), out, FetchCodec::origin);
         optional(view.end(), out, FetchCodec::end);
         out.varint(view.logVersion());
@@ -143,7 +146,7 @@ final class FetchCodec {
                 Role.NONE,
                 in.flag(),
                 SkippedEvents.of(list(in, FetchCodec::skipped)),
-                list(in, FetchCodec::fork),
+                withoutMarksOfCopies(list(in, FetchCodec::fork)),
                 QuorumInUse.UNKNOWN,
                 in.flag() ? origin(in) : null,
                 optionalEnd(in),
@@ -168,6 +171,39 @@ final class FetchCodec {
 
     private static SkippedEvent skipped(ByteReader in) {
         return new SkippedEvent(in.size(), stream(in), in.size(), in.uuid(), "");
+    }
+
+    /// The fork of a copy is followed by a mark: a fork from a history that no position has, with
+    /// the time in place of the sequence.
+    private static List<Fork> withMarksOfCopies(List<Fork> forks) {
+        List<Fork> marked = new ArrayList<>();
+        for (Fork fork : forks) {
+            marked.add(fork);
+            if (fork.isOfCopy()) {
+                int mark = fork.isLoss() ? OLDER_COPY_MARK : COPY_MARK;
+                marked.add(new Fork(mark, fork.newHistory(), fork.timeMillis(), 0, ""));
+            }
+        }
+        return marked;
+    }
+
+    private static List<Fork> withoutMarksOfCopies(List<Fork> marked) {
+        List<Fork> forks = new ArrayList<>();
+        for (Fork each : marked) {
+            if (each.oldHistory() < OLDER_COPY_MARK || forks.isEmpty()) {
+                forks.add(each);
+            } else {
+                Fork fork = forks.removeLast();
+                forks.add(
+                        Fork.ofCopy(
+                                fork.oldHistory(),
+                                fork.newHistory(),
+                                fork.lastSequence(),
+                                each.lastSequence(),
+                                each.oldHistory() == OLDER_COPY_MARK));
+            }
+        }
+        return forks;
     }
 
     private static void fork(Fork fork, ByteWriter out) {

@@ -18,6 +18,7 @@ import io.ridgeline.spi.storage.LogReader;
 import io.ridgeline.spi.storage.Search;
 import io.ridgeline.spi.storage.Selection;
 import io.ridgeline.spi.storage.StreamEntries;
+import io.ridgeline.spi.storage.support.TrimHistory;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -179,6 +180,26 @@ public record ConfirmedLog(Partition partition, int history, long lastIndex) {
     public HiddenEvents hiddenAmong(List<Entry> transactions) {
         return hidden(log ->
                 log.query(reader -> HiddenEvents.among(transactions, reader, log.lastIndex)));
+    }
+
+    /// {@return the events among some transactions that a consumer group does not get}
+    ///
+    /// @param createdOrdinal the time at which the group was created
+    public HiddenEvents hiddenFromGroup(List<Entry> transactions, long createdOrdinal) {
+        return hidden(log ->
+                log.query(reader ->
+                        HiddenEvents.forGroup(
+                                transactions, reader, log.lastIndex, createdOrdinal)));
+    }
+
+    /// {@return the version below which the trims in this log have freed the events of a stream}
+    public long freedEnd(StreamKey stream) {
+        return query(reader -> new TrimHistory(reader, stream, lastIndex).freedEnd());
+    }
+
+    /// {@return the first version of a stream that the trims up to a commit time have left}
+    public long firstVersionAt(StreamKey stream, long ordinal) {
+        return query(reader -> new TrimHistory(reader, stream, lastIndex).firstVersionAt(ordinal));
     }
 
     private HiddenEvents trimmedOf(StreamKey stream) {

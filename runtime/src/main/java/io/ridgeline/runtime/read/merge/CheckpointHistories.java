@@ -8,6 +8,7 @@ import io.ridgeline.runtime.refusal.PartitionRefusals;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
+import io.ridgeline.spi.event.Ordinals;
 import java.util.Collection;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// Checks that no recovery and no restore has given up events that lie before a checkpoint.
 ///
 /// The ordinals of lost events are unknown. So the checkpoint is valid only if it is at or before
-/// an event that has survived.
+/// an event that has survived, or the time up to which a copy of the data is complete.
 ///
 /// @param original the cluster of the checkpoint if this one was restored from it; otherwise null
 record CheckpointHistories(OpaqueCheckpoint checkpoint, @Nullable UUID original) {
@@ -39,7 +40,7 @@ record CheckpointHistories(OpaqueCheckpoint checkpoint, @Nullable UUID original)
             } else if (expected != history
                     && partition.withAncestors().stream().noneMatch(this::hasSurvivor)) {
                 throw new RefusedException(
-                        lost("partition %s was recovered as a last resort, and may have lost events before the checkpoint"
+                        lost("partition %s was recovered as a last resort or continues from a copy, and may have lost events before the checkpoint"
                                         .formatted(partition.id()))
                                 .in(partition.id())
                                 .with("history", history));
@@ -60,13 +61,19 @@ record CheckpointHistories(OpaqueCheckpoint checkpoint, @Nullable UUID original)
                 && origin.endsEarly(original, checkpoint.historyOf(partition.id()));
     }
 
-    /// {@return whether an event at or after the checkpoint is from the checkpoint's history}
+    /// {@return whether the partition has all events of the checkpoint's history up to the
+    /// checkpoint}
     private boolean hasSurvivor(Partition partition) {
         if (!partition.servesReads()) {
             return false;
         }
         PartitionView state = ConfirmedLog.readableState(partition);
         int history = checkpoint.historyOf(partition.id());
+        long completeMillis = original == null ? state.completeUntilMillis(history) : -1;
+        if (completeMillis > 0
+                && checkpoint.ordinal() <= Ordinals.lastAtMicros(completeMillis * 1_000)) {
+            return true;
+        }
         long shared =
                 Math.min(
                         original == null

@@ -3,7 +3,11 @@ package io.ridgeline.runtime.read.position;
 import io.ridgeline.runtime.read.log.ConfirmedLog;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.spi.event.StreamKey;
+import io.ridgeline.spi.event.Transaction;
+import io.ridgeline.spi.storage.Direction;
+import io.ridgeline.spi.storage.Entry;
 import java.util.List;
+import java.util.Optional;
 
 /// The partitions that have had a partition key, all readable on this node.
 ///
@@ -30,6 +34,18 @@ public record KeyPartitions(List<Partition> all) {
             }
         }
         return 0;
+    }
+
+    /// {@return the transaction with a version of a stream, or the next one} May block on the disk.
+    ///
+    /// @param ownerIndex the last entry of the owner to consider
+    public Optional<Transaction> transactionFrom(StreamKey stream, long version, long ownerIndex) {
+        return all.stream()
+                .flatMap(partition ->
+                        logOf(partition, ownerIndex).stream(stream, version, Direction.FORWARD, 1)
+                                .stream())
+                .findFirst()
+                .map(Entry::transaction);
     }
 
     /// {@return the lowest version of a stream that has not been trimmed} May block on the disk.

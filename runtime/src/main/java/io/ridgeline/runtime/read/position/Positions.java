@@ -238,7 +238,8 @@ public record Positions(LocalPartitions partitions) {
             if (end >= 0
                     && state.forks().stream()
                             .anyMatch(fork ->
-                                    fork.newHistory() > place.getHistory()
+                                    !(fork.isOfCopy() && fork.lastSequence() >= end)
+                                            && fork.newHistory() > place.getHistory()
                                             && fork.newHistory() <= history)) {
                 throw new RefusedException(ReadRefusals.otherHistory(child.id(), history));
             }

@@ -43,7 +43,7 @@ public final class PendingScan {
 
     /// @throws RefusedException if the reader may not see the stream, or memory is short
     public PendingScan(ScanRequest request, ScanContext context) {
-        if (request.source() instanceof Source.OfStream(StreamKey stream)) {
+        if (request.source() instanceof Source.OfStream(StreamKey stream, _)) {
             context.access().requireStream(stream.stream());
         }
         this.request = request;
@@ -94,7 +94,7 @@ public final class PendingScan {
     public boolean hasMetadata() {
         KeyPartitions ofKey = Objects.requireNonNull(plan).ofKey();
         return ofKey != null
-                && request.source() instanceof Source.OfStream(StreamKey stream)
+                && request.source() instanceof Source.OfStream(StreamKey stream, _)
                 && ofKey.nextVersion(
                                 new StreamKey(
                                         stream.partitionKey(), MetadataStreams.of(stream.stream())),
@@ -130,7 +130,7 @@ public final class PendingScan {
         KeyPartitions ofKey = ready.ofKey();
         if (ofKey == null || !(end.isLinearizable() || end.visible().getPartitionsCount() > 0)) {
             return false;
-        } else if (request.source() instanceof Source.OfStream(StreamKey stream)) {
+        } else if (request.source() instanceof Source.OfStream(StreamKey stream, _)) {
             return ancestors.request(ofKey, stream);
         }
         return request.source() instanceof Source.OfKey source

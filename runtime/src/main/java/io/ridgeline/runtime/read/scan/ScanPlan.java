@@ -34,7 +34,7 @@ record ScanPlan(List<ScanLane> lanes, @Nullable KeyPartitions ofKey, @Nullable M
     static ScanPlan of(ScanRequest request, LocalPartitions partitions) {
         Positions positions = new Positions(partitions);
         return switch (request.source()) {
-            case Source.OfStream(StreamKey stream) ->
+            case Source.OfStream(StreamKey stream, _) ->
                     ofStream(
                             request,
                             stream,

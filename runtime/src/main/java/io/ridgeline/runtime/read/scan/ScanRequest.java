@@ -12,6 +12,7 @@ import io.ridgeline.engine.request.SystemNames;
 import io.ridgeline.runtime.read.cursor.EventFilter;
 import io.ridgeline.runtime.read.position.Positions;
 import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.wire.PrefixParser;
 import io.ridgeline.runtime.wire.QueryParser;
 import io.ridgeline.spi.event.Query;
 import io.ridgeline.spi.event.StreamKey;
@@ -36,7 +37,13 @@ public record ScanRequest(
     /// The logs to read.
     public sealed interface Source {
         /// A stream, in all partitions that have had its key.
-        record OfStream(StreamKey stream) implements Source {}
+        ///
+        /// @param isKeyGiven false if the request has left the partition key to its default
+        record OfStream(StreamKey stream, boolean isKeyGiven) implements Source {
+            public OfStream(StreamKey stream) {
+                this(stream, true);
+            }
+        }
 
         /// The matches of a query, in all partitions that have had a key.
         record OfKey(String partitionKey, Query query) implements Source {}
@@ -73,8 +80,12 @@ public record ScanRequest(
     /// @param field names the position in errors
     /// @param visible events that the reader has seen, and that the read must include
     public record End(boolean isLinearizable, String field, Position visible) {
-        static End of(Consistency consistency, String field, Position visible) {
-            return switch (consistency) {
+        /// {@return the end that a request asks for}
+        ///
+        /// @param isSet false if the request names no consistency, which makes it linearizable
+        public static End of(
+                boolean isSet, Consistency consistency, String field, Position visible) {
+            return switch (isSet ? consistency : Consistency.LINEARIZABLE) {
                 case LOCAL -> new End(false, field, Position.getDefaultInstance());
                 case LINEARIZABLE -> new End(true, field, Position.getDefaultInstance());
                 case SESSION -> new End(false, field, visible);
@@ -97,9 +108,9 @@ public record ScanRequest(
                                 "from_version")
                         : at(read.hasFromVersion(), read.getFromVersion(), direction),
                 direction,
-                () -> EventFilter.of(read.getFilter()),
+                () -> EventFilter.of(PrefixParser.parse(read.getFilter())),
                 limit(read.hasLimit(), read.getLimit()),
-                End.of(read.getConsistency(), "after", read.getAfter()));
+                End.of(read.hasConsistency(), read.getConsistency(), "after", read.getAfter()));
     }
 
     /// {@return the scan for a read of a partition}
@@ -115,9 +126,9 @@ public record ScanRequest(
                                 "from_sequence")
                         : at(read.hasFromSequence(), read.getFromSequence(), direction),
                 direction,
-                () -> EventFilter.of(read.getFilter()),
+                () -> EventFilter.of(PrefixParser.parse(read.getFilter())),
                 limit(read.hasLimit(), read.getLimit()),
-                End.of(read.getConsistency(), "after", read.getAfter()));
+                End.of(read.hasConsistency(), read.getConsistency(), "after", read.getAfter()));
     }
 
     /// {@return the scan for a read of a key}
@@ -128,25 +139,28 @@ public record ScanRequest(
                         ? new Start.After("after", read.getAfter())
                         : at(read.getFromSequence()),
                 Direction.FORWARD,
-                () -> EventFilter.of(read.getFilter()),
+                () -> EventFilter.of(PrefixParser.parse(read.getFilter())),
                 limit(read.hasLimit(), read.getLimit()),
-                End.of(read.getConsistency(), "visible", read.getVisible()));
+                End.of(read.hasConsistency(), read.getConsistency(), "visible", read.getVisible()));
     }
 
     /// {@return the scan for a read of several partitions}
     public static ScanRequest of(ReadAllRequest read) {
+        boolean isLocal = read.hasConsistency() && read.getConsistency() == Consistency.LOCAL;
+        boolean isOrdered = read.hasOrdered() ? read.getOrdered() : !isLocal;
         return new ScanRequest(
-                new Source.Merged(read.getPartitionsList(), read.getStart(), read.getOrdered()),
+                new Source.Merged(read.getPartitionsList(), read.getStart(), isOrdered),
                 new Start.After("after", read.getAfter()),
                 direction(read.getDirection()),
-                () -> EventFilter.of(read.getFilter()),
+                () -> EventFilter.of(PrefixParser.parse(read.getFilter())),
                 limit(read.hasLimit(), read.getLimit()),
-                End.of(read.getConsistency(), "visible", read.getVisible()));
+                End.of(read.hasConsistency(), read.getConsistency(), "visible", read.getVisible()));
     }
 
     /// {@return the scan for a subscription}
     public static ScanRequest of(SubscribeRequest request) {
-        Supplier<EventFilter> filter = () -> EventFilter.of(request.getFilter());
+        Supplier<EventFilter> filter =
+                () -> EventFilter.of(PrefixParser.parse(request.getFilter()));
         return switch (request.getSourceCase()) {
             case STREAM -> {
                 var from = request.getStream();
@@ -181,6 +195,7 @@ public record ScanRequest(
             }
             case ALL -> {
                 var from = request.getAll();
+                boolean isOrdered = !from.hasOrdered() || from.getOrdered();
                 if (from.hasEnd() && !from.getStart().getOpaqueCheckpoint().isEmpty()) {
                     throw RefusedException.invalid(
                             "all.end", "cannot be combined with an opaque_checkpoint");
@@ -188,13 +203,12 @@ public record ScanRequest(
                 if (from.getReportsTrimmed()) {
                     TrimmedEvents.requireKnownAfterTrims(
                             "all.reports_trimmed", request.getFilter());
-                    if (!from.getOrdered()) {
+                    if (!isOrdered) {
                         throw RefusedException.invalid("all.reports_trimmed", "needs all.ordered");
                     }
                 }
                 yield endless(
-                        new Source.Merged(
-                                from.getPartitionsList(), from.getStart(), from.getOrdered()),
+                        new Source.Merged(from.getPartitionsList(), from.getStart(), isOrdered),
                         from.hasEnd()
                                 ? new Start.Next()
                                 : new Start.After("all.after", from.getAfter()),
@@ -240,7 +254,7 @@ public record ScanRequest(
     }
 
     private static Source stream(String stream, String partitionKey) {
-        return new Source.OfStream(streamKey(stream, partitionKey));
+        return new Source.OfStream(streamKey(stream, partitionKey), !partitionKey.isEmpty());
     }
 
     private static Start at(long unsigned) {

@@ -93,7 +93,7 @@ class TimerParserTest {
                                 + EVENT
                                 + "timers { "
                                 + TIMER
-                                + "set { type: 'Due' due_micros: 1 } }")
+                                + "set { type: 'Due' due_micros: 0 } }")
                         .toBuilder();
         request.getEventsBuilder(0).setMetadata(ByteString.copyFromUtf8(metadata));
 
@@ -123,6 +123,7 @@ class TimerParserTest {
                     timers { TIMER set { type: '$timer' due_micros: 1 } }   | begins with $
                     timers { TIMER set { type: 'T' } }                      | neither a due time nor a delay
                     timers { TIMER set { type: 'T' due_micros: -1 } }       | from 1970 to the year 9999
+                    timers { TIMER set { type: 'T' due_micros: 1800000000000 } }            | looks like a delay or another unit
                     timers { TIMER set { type: 'T' due_micros: 253402300800000000 } }       | from 1970 to the year 9999
                     timers { TIMER set { type: 'T' delay_micros: 18446744073709551615 } }   | 100 years
                     timers { TIMER set { type: 'T' due_micros: 1 tags { key: '$minute' } } } | begins with $

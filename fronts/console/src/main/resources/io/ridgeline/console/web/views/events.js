@@ -2,7 +2,7 @@
 import { html, nothing } from '../template.js';
 import { lines, search } from '../api.js';
 import { eventDialog } from '../event-dialog.js';
-import { counted, endOfTime, time } from '../format.js';
+import { counted, endOfTime, time, visibleName } from '../format.js';
 import { scanProgress, startScan, undecodedNote } from '../scan.js';
 import { streamPanel } from '../stream-panel.js';
 import { badge, errorNotice, field, link, searchResults, submitTo, table } from '../widgets.js';
@@ -28,7 +28,7 @@ export function events(context) {
   const panel = stream && !stream.startsWith('$') && !parameters.id ? streamPanel(context) : null;
   const columns = [
     ['Type', ({ type, partition, sequence }) => html`<button class="link" @click=${() => dialog.open(type, { partition, sequence })}>${type}</button>`],
-    ...(panel ? [] : [['Stream', (event) => event.stream]]),
+    ...(panel ? [] : [['Stream', (event) => visibleName(event.stream)]]),
     ['Version', (event) => event.version, 'number'],
     ['Committed', times],
     ['Tags', (event) => event.tags.map((tag) => html`<a href=${link('events', { ...parameters, id: '', tag })}>${badge(tag)}</a>`)],

@@ -13,6 +13,9 @@ import { badge, errorNotice, facts, field, link, onSubmit, placeholder, submitTo
  * @property {string} [affinity]
  * @property {string} state
  * @property {string | null} pauseReason
+ * @property {string | null} owner
+ * @property {string[]} grants
+ * @property {string | null} gap
  * @property {string | null} problem
  * @property {string | null} checkpointTime
  * @property {number | null} lagEvents
@@ -228,6 +231,7 @@ const summary = (details) => facts([
   ...FIGURES.map(([name, value]) => [name, value(details)]),
   ['Checkpoint', details.checkpointTime ? time(details.checkpointTime) : '–'],
   ['Mode', html`${details.mode} ${details.affinity ? html`<small>affinity ${details.affinity}</small>` : nothing}`],
+  ['Owner', html`${details.owner ?? 'none'} ${details.grants.length > 0 ? html`<small>grants for ${details.grants.join(', ')}</small>` : nothing}`],
   ['Led by', details.leader],
   ['Selects', details.selects],
 ]);
@@ -236,6 +240,7 @@ const summary = (details) => facts([
 function obstacles(details) {
   return [
     details.pauseReason && `The group is paused (${details.pauseReason}).`,
+    details.gap && `The group has a gap: ${details.gap}. Accept it with 'ridgeline group resume ${details.group} --accept-gap'.`,
     details.state === 'STOPPED' && 'The group has parked as much as it may. It goes on after a retry or a skip.',
     details.problem && `The leader cannot read events: ${details.problem}.`,
     details.retryingStreams && `Catching up after a retry or a skip: ${counted(details.retryingStreams, unitOf(details))}.`,

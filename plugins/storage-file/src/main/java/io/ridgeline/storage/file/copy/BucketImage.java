@@ -36,7 +36,7 @@ public record BucketImage(
     /// A segment, or a file of a run.
     ///
     /// @param version changes with any of its bytes, as long as the source's process runs. It is
-    ///   [SegmentVersions#UNSTABLE] if the file cannot be copied as of this image
+    ///   [FileVersions#UNSTABLE] if the file cannot be copied as of this image
     /// @param bytes for the open segment, only its synced part
     record File(String name, long version, long bytes, long ageMillis) {}
 

@@ -82,10 +82,10 @@ public final class ImageDownload implements AutoCloseable {
                 received.remove(file.name());
             }
             long missing = file.bytes() - receivedBytes(file);
-            if (missing > 0 || file.version() == SegmentVersions.UNSTABLE) {
+            if (missing > 0 || file.version() == FileVersions.UNSTABLE) {
                 missingBytes += missing;
                 missingFiles++;
-                if (file.version() != SegmentVersions.UNSTABLE) {
+                if (file.version() != FileVersions.UNSTABLE) {
                     unrequested.add(file);
                 }
             }

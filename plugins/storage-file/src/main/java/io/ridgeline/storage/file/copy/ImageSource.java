@@ -22,17 +22,17 @@ import java.util.OptionalLong;
 public final class ImageSource {
     private final BucketFolder folder;
     private final Disk disk;
-    private final SegmentVersions versions;
+    private final FileVersions versions;
     private final long process;
 
     /// The state of a bucket at one moment, as far as it is in memory.
     ///
-    /// @param versions those of the segments, by name
+    /// @param versions those of the files, by name
     public record Moment(
             Manifest manifest, Map<String, Long> versions, Map<Integer, LogPosition> watermarks) {}
 
     /// @param process a random number, since the versions begin anew with each process
-    public ImageSource(BucketFolder folder, SegmentVersions versions, long process) {
+    public ImageSource(BucketFolder folder, FileVersions versions, long process) {
         this.folder = folder;
         this.disk = folder.disk();
         this.versions = versions;
@@ -56,8 +56,11 @@ public final class ImageSource {
                 boolean isPassed = segment.number() == last && last != openSegment;
                 byName.put(
                         segment.name(),
-                        isPassed ? SegmentVersions.UNSTABLE : versions.of(segment.number()));
+                        isPassed ? FileVersions.UNSTABLE : versions.of(segment.name()));
             }
+            BucketImage.names(manifest).stream()
+                    .filter(SortedRun::isFileName)
+                    .forEach(name -> byName.put(name, versions.of(name)));
             // A rewrite relies on the dropped logs in the manifest, so both must be of one moment.
             if (manifest.equals(folder.manifest())) {
                 return new Moment(
@@ -88,7 +91,7 @@ public final class ImageSource {
                                 Math.max(0, disk.age(path).toMillis())));
             } catch (IOException e) {
                 requireMergedAway(name, e);
-                files.add(new BucketImage.File(name, SegmentVersions.UNSTABLE, 0, 0));
+                files.add(new BucketImage.File(name, FileVersions.UNSTABLE, 0, 0));
             }
         }
         return new BucketImage(formatVersion, process, manifest, moment.watermarks, files).encode();
@@ -119,9 +122,7 @@ public final class ImageSource {
             return outdated();
         }
         // After the read, so that no change during it goes unnoticed.
-        if (response.hasRemaining()
-                || (segment.isPresent()
-                        && versions.of(segment.get().number()) != chunk.version())) {
+        if (response.hasRemaining() || versions.of(chunk.name()) != chunk.version()) {
             return outdated();
         }
         OptionalLong present = chunk.presentHash();

@@ -256,7 +256,7 @@ public final class IndexCompactor implements AutoCloseable {
                 return false;
             }
             IntPredicate logsInUse = index.logsInUse();
-            current = newMerger(runs, logsInUse, SortedRunMerger.RowFilter.ALL);
+            current = newMerger(runs, logsInUse);
             merger = current;
         }
         if (!current.step()) {
@@ -271,21 +271,17 @@ public final class IndexCompactor implements AutoCloseable {
         return number;
     }
 
-    SortedRunMerger newMerger(
-            List<SortedRun> runs, IntPredicate logsInUse, SortedRunMerger.RowFilter filter)
-            throws IOException {
+    SortedRunMerger newMerger(List<SortedRun> runs, IntPredicate logsInUse) throws IOException {
         if (disk.usableBytes() < fileBytes(runs)) {
             throw new Disk.FullException("no space to rewrite the index of " + folder.path());
         }
-        long entries = runs.stream().mapToLong(run -> run.entries.rowCount()).sum();
-        RunFormat format =
-                new RunFormat(isDense, entries >= (long) LARGE_RUN_FLUSHES * flushEvents);
+
         int number = newRunNumber();
         boolean done = false;
         try {
             SortedRunMerger created =
                     new SortedRunMerger(
-                            disk, folder.path(), number, runs, logsInUse, filter, format);
+                            disk, folder.path(), number, runs, logsInUse, formatOf(runs));
             done = true;
             return created;
         } finally {
@@ -293,6 +289,24 @@ public final class IndexCompactor implements AutoCloseable {
                 delete(number);
             }
         }
+    }
+
+    /// {@return the format of a run that replaces some}
+    RunFormat formatOf(List<SortedRun> runs) {
+        long entries = runs.stream().mapToLong(run -> run.entries.rowCount()).sum();
+        return new RunFormat(isDense, entries >= (long) LARGE_RUN_FLUSHES * flushEvents);
+    }
+
+    /// {@return a run anew, after one of its files was replaced} Queries that hold the old one go
+    /// on with the old file.
+    SortedRun reopen(SortedRun old) throws IOException {
+        SortedRun run = SortedRun.open(disk, folder.path(), old.number());
+        List<SortedRun> runs = new ArrayList<>(index.runs());
+        runs.set(runs.indexOf(old), run);
+        index.setRuns(runs);
+        old.release();
+        obsolete.add(old);
+        return run;
     }
 
     private void endMerge(SortedRunMerger finished) throws IOException {

@@ -12,11 +12,19 @@ import org.jspecify.annotations.Nullable;
 /// (decision 55). The segments must be sanitized already, and the erased entries flushed. Only for
 /// the thread that may use the [IndexCompactor].
 public final class IndexEraser implements AutoCloseable {
+    /// Replaces a file of a run that is in use.
+    @FunctionalInterface
+    public interface Renamer {
+        /// Renames a file, given both paths.
+        void rename(String from, String to) throws IOException;
+    }
+
     private final BucketFolder folder;
     private final IndexCompactor compactor;
     private final IndexedEntries entries;
     private final Map<Integer, long[]> erasedIndexes;
     private final boolean hasDroppedLogs;
+    private final Renamer renamer;
 
     /// The runs that are not done, oldest first; null before the first step.
     private @Nullable List<SortedRun> pending;
@@ -33,7 +41,9 @@ public final class IndexEraser implements AutoCloseable {
             IndexCompactor compactor,
             IndexedEntries entries,
             Map<Integer, long[]> erasedIndexes,
-            boolean hasDroppedLogs) {
+            boolean hasDroppedLogs,
+            Renamer renamer) {
+        this.renamer = renamer;
         this.folder = folder;
         this.compactor = compactor;
         this.entries = entries;
@@ -90,7 +100,7 @@ public final class IndexEraser implements AutoCloseable {
                         .sorted()
                         .distinct()
                         .toArray();
-        return new RunFilter(folder, compactor, entries, run, indexes);
+        return new RunFilter(folder, compactor, entries, run, indexes, renamer);
     }
 
     @Override

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The tags are gone, and their postings do not name a log. So this reads the entries of all logs
 /// at the indexes of the erased entries, and keeps only those postings with these indexes that one
-/// of the entries accounts for. A run without other postings stays as it is.
+/// of the entries accounts for. Only tables with other postings are copied, one at a time, so that
+/// a full disk needs little room.
 final class RunFilter implements RunRewrite {
     private static final List<PostingKind> KINDS = List.of(PostingKind.TERMS, PostingKind.FILTERS);
 
@@ -30,6 +31,7 @@ final class RunFilter implements RunRewrite {
     private final Hashes hashes;
     private final FilterKeys filterKeys = new FilterKeys();
     private final long[] indexes;
+    private final IndexEraser.Renamer renamer;
     private SortedRun run;
     private int nextIndex;
 
@@ -42,7 +44,8 @@ final class RunFilter implements RunRewrite {
     private int searchedKinds;
     private PostingTable.@Nullable Cursor cursor;
 
-    private @Nullable SortedRunMerger merger;
+    private @Nullable TableCopy copy;
+    private int copyNumber;
 
     /// @param indexes the indexes of the run's erased entries, sorted and distinct
     RunFilter(
@@ -50,7 +53,9 @@ final class RunFilter implements RunRewrite {
             IndexCompactor compactor,
             IndexedEntries entries,
             SortedRun run,
-            long[] indexes) {
+            long[] indexes,
+            IndexEraser.Renamer renamer) {
+        this.renamer = renamer;
         this.folder = folder;
         this.compactor = compactor;
         this.entries = entries;
@@ -66,18 +71,22 @@ final class RunFilter implements RunRewrite {
 
     @Override
     public boolean step() throws IOException {
-        if (merger != null) {
-            return merger.step() || replaceRun(merger);
+        if (copy != null) {
+            continueCopy(copy);
         } else if (nextIndex < indexes.length && keyCount < KEYS_MAX) {
             collectKeys();
         } else if (validKeys.isEmpty() || searchedKinds == KINDS.size()) {
             return beginNextPass();
         } else if (findStalePosting()) {
-            merger =
-                    compactor.newMerger(
-                            List.of(run),
-                            entries.isDropped().negate(),
-                            (kind, row) -> !KINDS.contains(kind) || !isStale(row));
+            copyNumber = compactor.newRunNumber();
+            copy =
+                    new TableCopy(
+                            folder.disk(),
+                            pathOf(copyNumber),
+                            run,
+                            KINDS.get(searchedKinds),
+                            compactor.formatOf(List.of(run)),
+                            this::isStale);
         }
         return true;
     }
@@ -138,13 +147,20 @@ final class RunFilter implements RunRewrite {
         return place >= 0 && Arrays.binarySearch(validKeys.get(place - first), row.key) < 0;
     }
 
-    private boolean replaceRun(SortedRunMerger finished) throws IOException {
-        SortedRun filtered = SortedRun.open(folder.disk(), folder.path(), finished.number());
-        merger = null;
-        finished.close();
-        compactor.replace(List.of(run), filtered);
-        run = filtered;
-        return beginNextPass();
+    /// {@return the file of a run with the kind that is being searched}
+    private String pathOf(int runNumber) {
+        return SortedRun.path(folder.path(), runNumber, KINDS.get(searchedKinds));
+    }
+
+    private void continueCopy(TableCopy current) throws IOException {
+        if (!current.step()) {
+            current.close();
+            renamer.rename(pathOf(copyNumber), pathOf(run.number()));
+            copy = null;
+            run = compactor.reopen(run);
+            cursor = null;
+            searchedKinds++;
+        }
     }
 
     /// {@return false if all indexes are done}
@@ -158,10 +174,12 @@ final class RunFilter implements RunRewrite {
 
     @Override
     public void close() {
-        if (merger != null) {
-            merger.close();
-            compactor.delete(merger.number());
-            merger = null;
+        if (copy != null) {
+            copy.close();
+            copy = null;
+        }
+        if (copyNumber != 0) {
+            compactor.delete(copyNumber);
         }
     }
 }

@@ -126,11 +126,7 @@ final class RunRebuilder implements RunRewrite {
     }
 
     private void beginMerge(List<Piece> merged) throws IOException {
-        merger =
-                compactor.newMerger(
-                        merged.stream().map(Piece::run).toList(),
-                        _ -> true,
-                        SortedRunMerger.RowFilter.ALL);
+        merger = compactor.newMerger(merged.stream().map(Piece::run).toList(), _ -> true);
     }
 
     private void continueMerge(SortedRunMerger current) throws IOException {

@@ -16,21 +16,13 @@ final class SortedRunMerger implements AutoCloseable {
     private static final int STEP_ROWS = 20_000;
     private static final List<PostingKind> KINDS = List.of(PostingKind.values());
 
-    /// Selects the postings to keep.
-    @FunctionalInterface
-    interface RowFilter {
-        RowFilter ALL = (_, _) -> true;
-
-        boolean keeps(PostingKind kind, PostingTable.Cursor row);
-    }
-
     private final List<SortedRun> runs;
     private final Disk disk;
     private final String folder;
     private final int number;
     private final EntryTable.Writer entries;
     private final IntPredicate isLogInUse;
-    private final RowFilter filter;
+
     private final NameTable.Writer names;
     private final List<PostingTable.Writer> postings = new ArrayList<>();
 
@@ -55,10 +47,9 @@ final class SortedRunMerger implements AutoCloseable {
             int number,
             List<SortedRun> runs,
             IntPredicate isLogInUse,
-            RowFilter filter,
             RunFormat format)
             throws IOException {
-        this.filter = filter;
+
         this.disk = disk;
         this.folder = folder;
         this.number = number;
@@ -130,11 +121,7 @@ final class SortedRunMerger implements AutoCloseable {
                 runs.stream().map(run -> run.postings(kind).allRows()),
                 PostingTable.Cursor::next,
                 (a, b) -> BlockReader.compare(a.key, a.second, b.key, b.second),
-                row -> {
-                    if (filter.keeps(kind, row)) {
-                        out.add(row.key, row.second, row.third, row.location());
-                    }
-                });
+                row -> out.add(row.key, row.second, row.third, row.location()));
     }
 
     private RowMerger<?> nameMerger() {

@@ -64,13 +64,8 @@ class BucketIndexTest {
             assertThatAllAreFound(log, ids);
             try (SortedRunMerger merger =
                     new SortedRunMerger(
-                            disk,
-                            FOLDER,
-                            9,
-                            index.runs(),
-                            _ -> true,
-                            SortedRunMerger.RowFilter.ALL,
-                            new RunFormat(true, false))) {
+                            disk, FOLDER, 9, index.runs(), _ -> true, new RunFormat(true, false))) {
+
                 while (merger.step()) {
                     // Merges the next rows.
                 }

@@ -42,7 +42,8 @@ public final class EventPurger {
               AS new (partition, key, stream, index, version)
             GROUP BY partition, key, stream
             ON CONFLICT (partition, partition_key, stream) DO UPDATE
-            SET trim_index = excluded.trim_index, first_version = excluded.first_version,
+            SET trim_index = greatest(trimmed_stream.trim_index, excluded.trim_index),
+                first_version = excluded.first_version,
               waiting_since = coalesce(trimmed_stream.waiting_since, now())
             """;
 
@@ -93,12 +94,17 @@ public final class EventPurger {
                         streams.stream().map(each -> stored.name(each.partitionKey())).toArray()),
                 batch.array(
                         "text", streams.stream().map(each -> stored.name(each.stream())).toArray()),
-                batch.array("int8", trims.stream().map(Entry::index).toArray()),
+                batch.array("int8", trims.stream().map(EventPurger::indexToPurge).toArray()),
                 batch.array(
                         "int8",
                         trims.stream()
                                 .map(trim -> Trim.firstVersion(trim.transaction()))
                                 .toArray()));
+    }
+
+    /// A trim that holds its events changes only the view of the events, and names no entry.
+    private static long indexToPurge(Entry trim) {
+        return Trim.kindOf(trim.transaction()).holds() ? 0 : trim.index();
     }
 
     /// Removes the trims of a log from the queue, and waits for a running purge.
@@ -188,7 +194,7 @@ public final class EventPurger {
         boolean hasMore = false;
         if (trim != null && trim.kind() == EntryKind.TRIM) {
             nextVersion = purge(connection, trim, nextVersion, batch);
-            hasMore = nextVersion < Trim.firstVersion(trim.transaction());
+            hasMore = nextVersion < Trim.freedEnd(trim.transaction());
         }
         batch.add(
                 SAVE_PROGRESS, nextVersion, hasMore, task.partition.value(), task.key, task.stream);
@@ -202,7 +208,7 @@ public final class EventPurger {
     private static long purge(Connection connection, Entry trim, long version, SqlBatch batch)
             throws SQLException {
         StreamKey stream = Trim.of(trim.transaction()).stream();
-        long versionEnd = Trim.firstVersion(trim.transaction());
+        long versionEnd = Trim.freedEnd(trim.transaction());
         SqlBatch lock = new SqlBatch(connection);
         LogTable.lockForReplacing(lock, trim.partition());
         lock.execute();
@@ -240,6 +246,6 @@ public final class EventPurger {
                 .filter(place -> place.index() <= lastIndex)
                 .mapToLong(place -> place.version() + 1)
                 .max()
-                .orElse(versionEnd);
+                .orElse(Math.max(version, versionEnd));
     }
 }

@@ -307,6 +307,13 @@ final class PostgresLog implements PartitionLog {
     }
 
     @Override
+    public void changeStorageId(UUID next) {
+        // Marks the row of the replica as changed.
+        saveHardState(hardState);
+        storageId = next;
+    }
+
+    @Override
     public void restore(UUID formerStorageId, HardState newHardState) {
         storageId = formerStorageId;
         damage.clear();

@@ -1,8 +1,9 @@
-package io.ridgeline.runtime.time;
+package io.ridgeline.runtime.context;
 
-import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.engine.retention.RetentionClock;
-import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.cluster.PeerMessageType;
+import io.ridgeline.runtime.time.RunningTime;
+import io.ridgeline.runtime.time.SharedClock;
 import io.ridgeline.spi.storage.EventStorage;
 import io.ridgeline.spi.storage.StorageException;
 import java.nio.ByteBuffer;
@@ -20,17 +21,23 @@ public final class AgreedTime {
     private final String name;
     private final SharedClock clocks;
     private final boolean trustsJumps;
+    private final ClockWitnesses witnesses;
     private final Supplier<EventStorage> storage;
     private final RunningTime running = RunningTime.ofThisMachine();
     private @Nullable RetentionClock clock;
     private RetentionClock.@Nullable State saved;
 
     /// @param name that of the value in the storage
+    /// @param type that of the messages with which nodes compare this clock
     public AgreedTime(
-            String name, SharedClock clocks, boolean trustsJumps, Supplier<EventStorage> storage) {
+            String name,
+            PeerMessageType type,
+            NodeContext context,
+            Supplier<EventStorage> storage) {
         this.name = name;
-        this.trustsJumps = trustsJumps;
-        this.clocks = clocks;
+        trustsJumps = context.wallClock().isTrusted();
+        clocks = context.time().clock();
+        witnesses = new ClockWitnesses(context, type);
         this.storage = storage;
     }
 
@@ -51,13 +58,19 @@ public final class AgreedTime {
                             .orElse(null);
             clock = new RetentionClock(saved);
         }
+        long witnessed = witnesses.confirmedMicros(clocks.nodes());
         RetentionClock.Reading reading =
                 clock.read(
                         clocks.walls(),
                         clocks.nodes(),
                         running.micros(),
-                        trustsJumps ? clocks.ownWallMicros() : confirmedMicros);
+                        trustsJumps
+                                ? clocks.ownWallMicros()
+                                : Math.max(confirmedMicros, witnessed));
         RetentionClock.State state = clock.state();
+        if (state != null) {
+            witnesses.onState(state);
+        }
         if (state != null
                 && (saved == null
                         || saved.lead() != state.lead()
@@ -91,16 +104,5 @@ public final class AgreedTime {
         Duration lead = Duration.of(reading.lead(), ChronoUnit.MICROS);
         return "the clock has jumped ahead by %dd %dh %dmin, or the node was stopped for that long"
                 .formatted(lead.toDays(), lead.toHoursPart(), lead.toMinutesPart());
-    }
-
-    /// {@return the error for work that needs the time of a majority}
-    ///
-    /// @param consequence such as `no event expires`
-    public static RefusedException noMajority(String consequence) {
-        return RefusedException.of(
-                ErrorCode.NOT_READY,
-                "no majority of the nodes agrees on the time, so "
-                        + consequence
-                        + "; start the missing nodes, or correct their clocks");
     }
 }

@@ -1,4 +1,4 @@
-# The nodes of ../kubernetes with encryption; docs/operating/kubernetes.md describes the Secret that they need.
+# The nodes of ../kubernetes, which also accept connections without TLS; see docs/operating/tls.md.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

@@ -1,0 +1,16 @@
+package io.ridgeline.it.fronts;
+
+import io.restassured.response.Response;
+import io.ridgeline.it.wire.Http;
+
+/// Sends the requests of the console's page.
+record Console(int port) {
+    /// @param json may have single quotes
+    Response ask(String request, String json) {
+        return new Http(port)
+                .with(json)
+                .basePath("/console/api")
+                .header("X-Ridgeline-Console", "true")
+                .post("/" + request);
+    }
+}
