@@ -4,12 +4,12 @@ import io.ridgeline.api.v1.GetBoundsResponse;
 import io.ridgeline.client.KnownAggregate.LastEvent;
 import io.ridgeline.client.KnownAggregate.Revision;
 import io.ridgeline.client.internal.TypedFold;
+import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Builds the states of streams from the cache, from snapshots and from events. A state is
@@ -19,22 +19,21 @@ final class AggregateStates<S> {
     private final RidgelineClient client;
     private final S initial;
     private final BiFunction<S, RecordedEvent, S> evolve;
-    private final Consumer<StreamHistory> options;
+    private final MissingEvents<S> missing;
     private final AggregateCache<S> cache;
     private final @Nullable AggregateSnapshots<S> snapshots;
 
-    /// @param options says which missing events a history allows
     AggregateStates(
             RidgelineClient client,
             S initial,
             BiFunction<S, RecordedEvent, S> evolve,
-            Consumer<StreamHistory> options,
+            MissingEvents<S> missing,
             int cacheSize,
             @Nullable AggregateSnapshots<S> snapshots) {
         this.client = client;
         this.initial = initial;
         this.evolve = evolve;
-        this.options = options;
+        this.missing = missing;
         this.cache = new AggregateCache<>(cacheSize, client::restarts);
         this.snapshots = snapshots;
     }
@@ -50,6 +49,21 @@ final class AggregateStates<S> {
             return latest(source, cached);
         }
         return snapshots == null ? loadWhole(source) : loadFromSnapshot(source, snapshots);
+    }
+
+    /// {@return the state after the events up to a version that were committed up to a time}
+    Aggregate<S> asOf(Source.OneStream source, long lastVersion, Instant time) {
+        StreamHistory history = new StreamHistory(client, source);
+        missing.applyTo(
+                history.before(lastVersion == Long.MAX_VALUE ? lastVersion : lastVersion + 1));
+        Aggregate<S> aggregate = new Aggregate<>(initial, -1);
+        while (history.peek()
+                .filter(event -> !event.commitTime().orElse(Instant.MIN).isAfter(time))
+                .isPresent()) {
+            RecordedEvent event = history.next();
+            aggregate = new Aggregate<>(evolve.apply(aggregate.state(), event), event.version());
+        }
+        return aggregate;
     }
 
     /// {@return a state that may lack the newest events} The conditions of an append find that out.
@@ -168,7 +182,7 @@ final class AggregateStates<S> {
         int interruptions = client.interruptions();
         StreamHistory history =
                 new StreamHistory(client, source).unchecked(linearizable).reaching(lastVersion);
-        options.accept(history);
+        missing.applyTo(history);
         if (known.last() == null) {
             history.from(known.version() + 1);
         } else {

@@ -1,9 +1,9 @@
 package io.ridgeline.client;
 
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -95,6 +95,46 @@ public final class Aggregates<S> {
             turn.await();
             return states.load(source).aggregate();
         }
+    }
+
+    /// Loads the state that a stream had at a time, under its [default partition
+    /// key][Builder#partitionKey]. Blocks. See [#load(String, String, Instant)].
+    ///
+    /// @return the state and its version
+    public Aggregate<S> load(String stream, Instant time) {
+        return load(stream, "", time);
+    }
+
+    /// Loads the state that a stream had at a time. Blocks, and reads the stream from its start. It
+    /// fails for missing events as a load of the latest state does.
+    ///
+    /// @param partitionKey the partition key of the stream; empty for the
+    ///   [default][Builder#partitionKey]
+    /// @return the state after the events that were committed at or before the time
+    public Aggregate<S> load(String stream, String partitionKey, Instant time) {
+        return states.asOf(sourceOf(stream, partitionKey), Long.MAX_VALUE, time);
+    }
+
+    /// Loads the state that a stream had at a version, under its [default partition
+    /// key][Builder#partitionKey]. Blocks. See [#load(String, String, long)].
+    ///
+    /// @return the state and its version
+    public Aggregate<S> load(String stream, long version) {
+        return load(stream, "", version);
+    }
+
+    /// Loads the state that a stream had at a version. Blocks, and reads the stream from its start.
+    /// It fails for missing events as a load of the latest state does.
+    ///
+    /// @param partitionKey the partition key of the stream; empty for the
+    ///   [default][Builder#partitionKey]
+    /// @param version that of the last event to include; -1 for none
+    /// @return the state after that event; the latest state if the stream is shorter
+    public Aggregate<S> load(String stream, String partitionKey, long version) {
+        if (version < -1) {
+            throw new IllegalArgumentException("version " + version + " is below -1");
+        }
+        return states.asOf(sourceOf(stream, partitionKey), version, Instant.MAX);
     }
 
     private Source.OneStream sourceOf(String stream, String partitionKey) {
@@ -276,8 +316,7 @@ public final class Aggregates<S> {
         private String snapshotFormat = "";
         private @Nullable SnapshotCodec<S> snapshotCodec;
         private int snapshotEvents = 100;
-        private boolean allowsTrimmed;
-        private boolean refusesPlaceholders;
+        private MissingEvents<S> missing = MissingEvents.none();
 
         Builder(RidgelineClient client, S initial, BiFunction<S, RecordedEvent, S> evolve) {
             this.client = client;
@@ -319,14 +358,29 @@ public final class Aggregates<S> {
         /// remaining events. This suits streams that are trimmed up to an event with their whole
         /// state. By default, such a stream fails with a [MissingEventsException].
         public Builder<S> allowTrimmed() {
-            allowsTrimmed = true;
+            missing = missing.allowingTrimmed();
             return this;
         }
 
-        /// Makes loads and commands fail with a [MissingEventsException] if the stream has a
-        /// skipped or erased event. By default, states are built without such events.
+        /// Allows streams in which some events are erased or skipped, and builds their states from
+        /// the other events. By default, such a stream fails with a [MissingEventsException].
+        public Builder<S> allowErased() {
+            return onErased((state, placeholder) -> state);
+        }
+
+        /// Allows streams in which some events are erased or skipped, and passes the placeholder of
+        /// each to a function. The state can so record that it is incomplete.
+        ///
+        /// @param handler returns the state after a placeholder
+        public Builder<S> onErased(BiFunction<S, RecordedEvent, S> handler) {
+            missing = missing.handlingErased(handler);
+            return this;
+        }
+
+        /// Makes a wholly erased stream fail with a [MissingEventsException], too. By default, it
+        /// has the initial state, and later events build on that.
         public Builder<S> refusePlaceholders() {
-            refusesPlaceholders = true;
+            missing = missing.refusingPlaceholders();
             return this;
         }
 
@@ -371,17 +425,7 @@ public final class Aggregates<S> {
         }
 
         private AggregateStates<S> states() {
-            Consumer<StreamHistory> options = history -> {};
-            // These options decide which streams have a state, so each has its own snapshots.
-            String format = snapshotFormat;
-            if (allowsTrimmed) {
-                options = options.andThen(StreamHistory::allowTrimmed);
-                format += ";trimmed";
-            }
-            if (refusesPlaceholders) {
-                options = options.andThen(StreamHistory::refusePlaceholders);
-                format += ";complete";
-            }
+            String format = snapshotFormat + missing.snapshotSuffix();
             AggregateSnapshots<S> snapshots =
                     snapshotCodec == null
                             ? null
@@ -389,7 +433,7 @@ public final class Aggregates<S> {
                                     client,
                                     new SnapshotFormat<>(format, snapshotCodec, initial, evolve),
                                     snapshotEvents);
-            return new AggregateStates<>(client, initial, evolve, options, cacheSize, snapshots);
+            return new AggregateStates<>(client, initial, evolve, missing, cacheSize, snapshots);
         }
     }
 }

@@ -1,9 +1,8 @@
 package io.ridgeline.client;
 
-import io.ridgeline.api.forms.ReservedNames;
+import io.ridgeline.client.QueryStates.Seen;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -25,27 +24,32 @@ import org.jspecify.annotations.Nullable;
 public final class Decisions<S> {
     private final RidgelineClient client;
     private final String partitionKey;
-    private final S initial;
-    private final BiFunction<S, RecordedEvent, S> evolve;
+    private final QueryStates<S> states;
     private final ConflictRetries retries;
     private final @Nullable CommandId command;
 
-    /// The state after a number of matches, which are all up to a position.
-    private record Seen<T>(T state, long matches, Position position) {}
-
-    Decisions(
-            RidgelineClient client,
-            String partitionKey,
-            S initial,
-            BiFunction<S, RecordedEvent, S> evolve,
-            ConflictRetries retries,
-            @Nullable CommandId command) {
-        this.client = client;
-        this.partitionKey = partitionKey;
-        this.initial = initial;
-        this.evolve = evolve;
+    Decisions(QueryStates<S> states, ConflictRetries retries, @Nullable CommandId command) {
+        this.client = states.client();
+        this.partitionKey = states.partitionKey();
+        this.states = states;
         this.retries = retries;
         this.command = command;
+    }
+
+    /// {@return a copy that builds states from the remaining events, even if trimmed ones may have
+    /// matched the query} By default, that fails with a [MissingEventsException].
+    public Decisions<S> allowTrimmed() {
+        return new Decisions<>(states.accepting(MissingEvents::allowingTrimmed), retries, command);
+    }
+
+    /// {@return a copy that builds states from the remaining events, even if erased or skipped ones
+    /// may have matched the query} By default, that fails with a [MissingEventsException], unless
+    /// their streams are wholly erased.
+    public Decisions<S> allowErased() {
+        return new Decisions<>(
+                states.accepting(missing -> missing.handlingErased((state, placeholder) -> state)),
+                retries,
+                command);
     }
 
     /// {@return a copy that sets how many times a command tries to append before it fails with a
@@ -54,8 +58,7 @@ public final class Decisions<S> {
     ///
     /// @param count at least 1
     public Decisions<S> withAttemptsMax(int count) {
-        return new Decisions<>(
-                client, partitionKey, initial, evolve, new ConflictRetries(count), command);
+        return new Decisions<>(states, new ConflictRetries(count), command);
     }
 
     /// {@return a copy that makes one command idempotent} The copy derives the ids of new events
@@ -66,7 +69,7 @@ public final class Decisions<S> {
     /// @param id unique among the commands on a stream, such as a request's `Idempotency-Key`
     /// @throws IllegalArgumentException if the id is blank
     public Decisions<S> withCommandId(String id) {
-        return new Decisions<>(client, partitionKey, initial, evolve, retries, new CommandId(id));
+        return new Decisions<>(states, retries, new CommandId(id));
     }
 
     /// {@return the state built from all events that match a query} Blocks, and includes all events
@@ -74,7 +77,7 @@ public final class Decisions<S> {
     ///
     /// @throws RidgelineException if the read fails
     public S load(Query query) {
-        return read(query, new Seen<>(initial, 0, Position.START), true).state;
+        return states.load(query, true).state();
     }
 
     /// Runs a command: builds the state from the events that match a query, decides, and appends
@@ -123,13 +126,13 @@ public final class Decisions<S> {
         Source.OneStream target = (Source.OneStream) Source.stream(stream, partitionKey);
         try (TurnLocks<String>.Ticket turn = client.decisionTurns().join(turnKeysOf(query))) {
             // The long read needs no turn.
-            Seen<S> seen = read(query, new Seen<>(initial, 0, Position.START), false);
+            Seen<S> seen = states.load(query, false);
             // Turns only save attempts, so a decision that hangs must not stop the others.
             turn.await(client.timeout());
             return run(
                     query,
                     target,
-                    turn.followsAnother() ? read(query, seen, false) : seen,
+                    turn.followsAnother() ? states.catchUp(query, seen, false) : seen,
                     decide,
                     id);
         }
@@ -156,17 +159,17 @@ public final class Decisions<S> {
         for (int attempt = 1; ; isLatest = true) {
             Decision<S> decision =
                     new Decision<>(
-                            seen.state,
+                            seen.state(),
                             decide,
-                            evolve,
+                            states.evolve(),
                             event ->
-                                    isApplied(event.type())
+                                    QueryStates.isApplied(event.type())
                                             && query.matches(event.type(), event.tags()));
             if (decision.isEmpty()) {
-                Seen<S> latest = isLatest ? seen : read(query, seen, true);
-                if (latest.matches == seen.matches) {
+                Seen<S> latest = isLatest ? seen : states.catchUp(query, seen, true);
+                if (latest.matches() == seen.matches()) {
                     boolean isRepeat = decision.isRefusedRepeat(client, target, id);
-                    return withoutEvents(isRepeat ? load(query) : seen.state);
+                    return withoutEvents(isRepeat ? load(query) : seen.state());
                 }
                 seen = latest;
                 continue;
@@ -174,7 +177,7 @@ public final class Decisions<S> {
             Append append =
                     client.append(target.stream())
                             .partitionKey(partitionKey)
-                            .expectNone(query, seen.position);
+                            .expectNone(query, seen.position());
             decision.addTo(append, target, id);
             AppendResult result;
             try {
@@ -190,14 +193,14 @@ public final class Decisions<S> {
                     throw e;
                 }
                 retries.after(e, attempt++);
-                seen = read(query, seen, true);
+                seen = states.catchUp(query, seen, true);
                 continue;
             }
             List<RecordedEvent> recorded = AppendedEvents.of(target, append.events(), result);
             // For a duplicate, the state may already include the events, or lack others.
             S state =
                     result.isDuplicate()
-                            ? read(query, seen, true).state
+                            ? states.catchUp(query, seen, true).state()
                             : decision.stateAfter(recorded);
             return new DecisionResult<>(state, recorded, Optional.of(result));
         }
@@ -205,23 +208,5 @@ public final class Decisions<S> {
 
     private DecisionResult<S> withoutEvents(S state) {
         return new DecisionResult<>(state, List.of(), Optional.empty());
-    }
-
-    private Seen<S> read(Query query, Seen<S> seen, boolean linearizable) {
-        Read read = client.read(Source.key(partitionKey)).matching(query).after(seen.position);
-        S state = seen.state;
-        long matches = seen.matches;
-        try (EventIterator events =
-                (linearizable ? read : read.atLeast(Position.START)).iterator()) {
-            for (; events.hasNext(); matches++) {
-                RecordedEvent event = events.next();
-                state = isApplied(event.type()) ? evolve.apply(state, event) : state;
-            }
-            return new Seen<>(state, matches, events.position());
-        }
-    }
-
-    private static boolean isApplied(String type) {
-        return !type.startsWith(ReservedNames.PREFIX);
     }
 }

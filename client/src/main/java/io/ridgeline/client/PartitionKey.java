@@ -57,7 +57,10 @@ public final class PartitionKey {
     /// @param evolve returns the state after an event; it is not called for placeholders and the
     ///   metadata of streams
     public <S> Decisions<S> decisions(S initial, BiFunction<S, RecordedEvent, S> evolve) {
-        return new Decisions<>(client, key, initial, evolve, ConflictRetries.DEFAULT, null);
+        return new Decisions<>(
+                new QueryStates<>(client, key, initial, evolve, MissingEvents.none()),
+                ConflictRetries.DEFAULT,
+                null);
     }
 
     /// {@return the first event, in the order of the key, that happened at or after a time} The

@@ -6,6 +6,7 @@ import io.ridgeline.client.KnownAggregate.LastEvent;
 import io.ridgeline.client.KnownAggregate.Revision;
 import io.ridgeline.client.internal.MetadataFields;
 import io.ridgeline.client.internal.ShapedCodec;
+import io.ridgeline.client.internal.StateDescription;
 import io.ridgeline.client.internal.TypedFold;
 import java.nio.ByteBuffer;
 import java.util.Map;
@@ -38,18 +39,7 @@ record SnapshotFormat<S>(
     /// @throws RuntimeException if a decoded copy would differ from the state
     EventData encode(KnownAggregate<S> known, LastEvent last) {
         byte[] data = codec.encode(known.state());
-        S copy = codec.decode(data);
-        StateDescription copied = StateDescription.of(copy);
-        // Anything that the codec drops would silently change later decisions.
-        Optional<String> loss = StateDescription.of(known.state()).lossIn(copied);
-        if (loss.isPresent()) {
-            throw new IllegalStateException(
-                    "%s has another value, class or order in its decoded copy; declare it with a type that the encoding keeps, such as LinkedHashSet for an ordered set"
-                            .formatted(loss.get()));
-        } else if (!copy.equals(known.state())) {
-            throw new IllegalStateException(
-                    "the state does not equal its decoded copy; make it a record of values that its encoding keeps");
-        }
+        StateDescription copied = StateDescription.requireSame(known.state(), codec.decode(data));
         JsonObject fields = new JsonObject();
         fields.addProperty(FORMAT, name);
         fields.addProperty(VERSION, known.version());

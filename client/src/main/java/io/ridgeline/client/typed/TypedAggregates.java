@@ -3,9 +3,12 @@ package io.ridgeline.client.typed;
 import io.ridgeline.client.Aggregate;
 import io.ridgeline.client.Aggregates;
 import io.ridgeline.client.CommandResult;
+import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.internal.Digests;
 import io.ridgeline.client.internal.ShapedCodec;
+import java.time.Instant;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
@@ -39,6 +42,43 @@ public final class TypedAggregates<S, E> {
     ///   [default][Builder#partitionKey]
     public Aggregate<S> load(String stream, String partitionKey) {
         return aggregates.load(stream, partitionKey);
+    }
+
+    /// Loads the state that a stream had at a time, under its [default partition
+    /// key][Builder#partitionKey]. Blocks. See [#load(String, String, Instant)].
+    ///
+    /// @return the state and its version
+    public Aggregate<S> load(String stream, Instant time) {
+        return load(stream, "", time);
+    }
+
+    /// Loads the state that a stream had at a time. Blocks, and reads the stream from its start. It
+    /// fails for missing events as a load of the latest state does.
+    ///
+    /// @param partitionKey the partition key of the stream; empty for the
+    ///   [default][Builder#partitionKey]
+    /// @return the state after the events that were committed at or before the time
+    public Aggregate<S> load(String stream, String partitionKey, Instant time) {
+        return aggregates.load(stream, partitionKey, time);
+    }
+
+    /// Loads the state that a stream had at a version, under its [default partition
+    /// key][Builder#partitionKey]. Blocks. See [#load(String, String, long)].
+    ///
+    /// @return the state and its version
+    public Aggregate<S> load(String stream, long version) {
+        return load(stream, "", version);
+    }
+
+    /// Loads the state that a stream had at a version. Blocks, and reads the stream from its start.
+    /// It fails for missing events as a load of the latest state does.
+    ///
+    /// @param partitionKey the partition key of the stream; empty for the
+    ///   [default][Builder#partitionKey]
+    /// @param version that of the last event to include; -1 for none
+    /// @return the state after that event; the latest state if the stream is shorter
+    public Aggregate<S> load(String stream, String partitionKey, long version) {
+        return aggregates.load(stream, partitionKey, version);
     }
 
     /// Runs a command on a stream under its [default partition key][Builder#partitionKey]: loads
@@ -203,8 +243,24 @@ public final class TypedAggregates<S, E> {
             return this;
         }
 
-        /// Makes loads and commands fail with a [io.ridgeline.client.MissingEventsException] if the
-        /// stream has a skipped or erased event. By default, states are built without such events.
+        /// Allows streams in which some events are erased or skipped, and builds their states from
+        /// the other events. By default, such a stream fails with a
+        /// [io.ridgeline.client.MissingEventsException].
+        public Builder<S, E> allowErased() {
+            return onErased((state, placeholder) -> state);
+        }
+
+        /// Allows streams in which some events are erased or skipped, and passes the placeholder of
+        /// each to a function. The state can so record that it is incomplete.
+        ///
+        /// @param handler returns the state after a placeholder
+        public Builder<S, E> onErased(BiFunction<S, RecordedEvent, S> handler) {
+            builder.onErased(handler);
+            return this;
+        }
+
+        /// Makes a wholly erased stream fail with a [io.ridgeline.client.MissingEventsException],
+        /// too. By default, it has the initial state, and later events build on that.
         public Builder<S, E> refusePlaceholders() {
             builder.refusePlaceholders();
             return this;

@@ -64,6 +64,20 @@ public final class TypedDecisions<S, E> {
                 result.state(), events.decodeAll(result.events()), result.append());
     }
 
+    /// {@return a copy that builds states from the remaining events, even if trimmed ones may have
+    /// matched the query} By default, that fails with a
+    /// [io.ridgeline.client.MissingEventsException].
+    public TypedDecisions<S, E> allowTrimmed() {
+        return new TypedDecisions<>(events, decisions.allowTrimmed());
+    }
+
+    /// {@return a copy that builds states from the remaining events, even if erased or skipped ones
+    /// may have matched the query} By default, that fails with a
+    /// [io.ridgeline.client.MissingEventsException], unless their streams are wholly erased.
+    public TypedDecisions<S, E> allowErased() {
+        return new TypedDecisions<>(events, decisions.allowErased());
+    }
+
     /// {@return a copy that makes one command idempotent} The copy derives the ids of new events
     /// from the id of the command. The command can then be repeated after an
     /// [io.ridgeline.client.IndeterminateException] or a restart, and takes effect once. A repeat

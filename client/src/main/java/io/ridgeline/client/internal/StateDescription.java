@@ -1,8 +1,6 @@
-package io.ridgeline.client;
+package io.ridgeline.client.internal;
 
 import com.google.protobuf.MessageLite;
-import io.ridgeline.client.internal.Digests;
-import io.ridgeline.client.internal.ValueFields;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
@@ -24,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// Everything that a decision can observe in a state, as text: all fields, the classes of the
 /// values, and the order of each collection that defines one. `equals` overlooks much of that. The
 /// text is the same in every JVM, and does not depend on any encoding.
-final class StateDescription {
+public final class StateDescription {
     /// Keeps the recursion within the stack.
     private static final int DEPTH_MAX = 200;
 
@@ -51,14 +49,14 @@ final class StateDescription {
         this.open = open;
     }
 
-    static StateDescription of(@Nullable Object state) {
+    public static StateDescription of(@Nullable Object state) {
         StateDescription description = new StateDescription(new IdentityHashMap<>());
         description.add("state", state);
         return description;
     }
 
     /// {@return a digest of the whole description}
-    String digest() {
+    public String digest() {
         StringBuilder text = new StringBuilder(text());
         for (Line line : lines) {
             if (line.order != null) {
@@ -80,6 +78,26 @@ final class StateDescription {
             }
         }
         return lines.size() == copy.lines.size() ? Optional.empty() : Optional.of("state");
+    }
+
+    /// Checks that a state survives its encoding. Anything that the encoding drops would silently
+    /// change later results.
+    ///
+    /// @param copy the result of encoding and decoding the state
+    /// @return the description of the copy
+    /// @throws IllegalStateException if the copy differs
+    public static <S> StateDescription requireSame(S state, S copy) {
+        StateDescription copied = of(copy);
+        Optional<String> loss = of(state).lossIn(copied);
+        if (loss.isPresent()) {
+            throw new IllegalStateException(
+                    "%s has another value, class or order in its decoded copy; declare it with a type that the encoding keeps, such as LinkedHashSet for an ordered set"
+                            .formatted(loss.get()));
+        } else if (!copy.equals(state)) {
+            throw new IllegalStateException(
+                    "the state does not equal its decoded copy; make it a record of values that its encoding keeps");
+        }
+        return copied;
     }
 
     private String text() {

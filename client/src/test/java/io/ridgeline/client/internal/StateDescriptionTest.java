@@ -1,4 +1,4 @@
-package io.ridgeline.client;
+package io.ridgeline.client.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
