@@ -2,6 +2,7 @@ package io.ridgeline.client;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -35,7 +36,7 @@ public final class Aggregates<S> {
     private final AggregateStates<S> states;
     private final TurnLocks<Source> turns;
 
-    private final @Nullable CommandId command;
+    private final CommandOptions command;
 
     private Aggregates(Builder<S> builder) {
         client = builder.client;
@@ -45,10 +46,10 @@ public final class Aggregates<S> {
         states = builder.states();
         turns = new TurnLocks<>();
 
-        command = null;
+        command = CommandOptions.NONE;
     }
 
-    private Aggregates(Aggregates<S> shared, CommandId command) {
+    private Aggregates(Aggregates<S> shared, CommandOptions command) {
         client = shared.client;
         evolve = shared.evolve;
         retries = shared.retries;
@@ -62,13 +63,23 @@ public final class Aggregates<S> {
     /// {@return a view of these aggregates that makes one command idempotent} The view shares the
     /// cache, and derives the ids of new events from the id of the command. The command can then be
     /// repeated after an [IndeterminateException] or a restart, and takes effect once. A repeat
-    /// succeeds with the latest state, even if its decision differs. By default, commands have no
-    /// id.
+    /// returns the events of the first attempt and the latest state, even if its decision differs.
+    /// By default, commands have no id.
     ///
     /// @param id unique among the commands on a stream, such as a request's `Idempotency-Key`
     /// @throws IllegalArgumentException if the id is blank
     public Aggregates<S> withCommandId(String id) {
-        return new Aggregates<>(this, new CommandId(id));
+        return new Aggregates<>(this, command.withId(id));
+    }
+
+    /// {@return a view of these aggregates whose commands add fields to the metadata of their
+    /// events and timers} They replace the fields with the same names from the [MetadataProvider]
+    /// or the cause.
+    ///
+    /// @throws IllegalArgumentException if a name begins with `$`, or is `traceparent` or
+    ///   `tracestate`
+    public Aggregates<S> withMetadata(Map<String, String> fields) {
+        return new Aggregates<>(this, command.withMetadata(fields));
     }
 
     /// Loads the latest state of a stream under its [default partition key][Builder#partitionKey].
@@ -92,7 +103,10 @@ public final class Aggregates<S> {
     public Aggregate<S> load(String stream, String partitionKey) {
         Source.OneStream source = sourceOf(stream, partitionKey);
         try (TurnLocks<Source>.Ticket turn = turns.join(List.of(source))) {
-            turn.await();
+            // A transaction holds other turns, so waiting could deadlock.
+            if (!TransactionRun.isRunning()) {
+                turn.await();
+            }
             return states.load(source).aggregate();
         }
     }
@@ -137,7 +151,7 @@ public final class Aggregates<S> {
         return states.asOf(sourceOf(stream, partitionKey), version, Instant.MAX);
     }
 
-    private Source.OneStream sourceOf(String stream, String partitionKey) {
+    Source.OneStream sourceOf(String stream, String partitionKey) {
         String key = partitionKey.isEmpty() ? keyOfStream.apply(stream) : partitionKey;
         return (Source.OneStream) Source.stream(stream, key);
     }
@@ -176,7 +190,7 @@ public final class Aggregates<S> {
         return runInTurn(
                 sourceOf(stream, partitionKey),
                 state -> new EventsAndTimers(decide.apply(state), List.of()),
-                command);
+                command.start(client, false));
     }
 
     /// Runs a command that appends events and sets or cancels timers, on a stream under its
@@ -198,14 +212,14 @@ public final class Aggregates<S> {
     /// @return the new state and events
     public CommandResult<S> executeWithTimers(
             String stream, String partitionKey, Function<S, EventsAndTimers> decide) {
-        return runInTurn(sourceOf(stream, partitionKey), decide, CommandId.withTimers(command));
+        return runInTurn(sourceOf(stream, partitionKey), decide, command.start(client, true));
     }
 
     private CommandResult<S> runInTurn(
-            Source.OneStream source, Function<S, EventsAndTimers> decide, @Nullable CommandId id) {
+            Source.OneStream source, Function<S, EventsAndTimers> decide, CommandOptions options) {
         try (TurnLocks<Source>.Ticket turn = turns.join(List.of(source))) {
             turn.await();
-            return run(source, decide, id);
+            return run(source, decide, options);
         }
     }
 
@@ -215,11 +229,12 @@ public final class Aggregates<S> {
     }
 
     private CommandResult<S> run(
-            Source.OneStream source, Function<S, EventsAndTimers> decide, @Nullable CommandId id) {
+            Source.OneStream source, Function<S, EventsAndTimers> decide, CommandOptions options) {
         KnownAggregate<S> seen = states.recent(source);
         boolean isLatest = false;
         for (int attempt = 1; ; isLatest = true) {
-            Decision<S> decision = new Decision<>(seen.state(), decide, evolve, event -> true);
+            Decision<S> decision =
+                    new Decision<>(seen.state(), decide, evolve, event -> true, options);
             if (decision.events().isEmpty()) {
                 // Only an append with events checks for erasures, trims and skips.
                 KnownAggregate<S> latest = isLatest ? seen : states.latest(source, seen);
@@ -227,8 +242,14 @@ public final class Aggregates<S> {
                     seen = latest;
                     continue;
                 } else if (decision.isEmpty()) {
-                    boolean isRepeat = decision.isRefusedRepeat(client, source, id);
-                    return withoutEvents(isRepeat ? states.latest(source, latest) : latest);
+                    return decision.firstAttempt(client, source)
+                            .map(stored -> repeatOf(stored, states.latest(source, latest)))
+                            .orElseGet(() ->
+                                    new CommandResult<>(
+                                            latest.aggregate(),
+                                            List.of(),
+                                            Optional.empty(),
+                                            false));
                 }
             }
             Append append = client.append(source.stream()).partitionKey(source.partitionKey());
@@ -236,16 +257,16 @@ public final class Aggregates<S> {
             if (!decision.events().isEmpty()) {
                 append.expectRevision(seen.revision());
             }
-            decision.addTo(append, source, id);
+            decision.addTo(append, source.stream());
             AppendResult result;
             try {
                 result = append.send();
             } catch (EventIdConflictException e) {
-                if (id == null) {
+                if (options.id() == null) {
                     throw e;
                 }
                 // An earlier attempt has taken effect with other events.
-                return withoutEvents(states.latest(source, seen));
+                return repeatOf(options.storedEvents(client, source), states.latest(source, seen));
             } catch (VersionConflictException e) {
                 if (e.outcome() == Outcome.UNKNOWN) {
                     throw e;
@@ -267,40 +288,59 @@ public final class Aggregates<S> {
                 }
                 continue;
             }
-            return resultOf(
-                    source,
-                    seen,
-                    decision,
-                    AppendedEvents.of(source, append.events(), result),
-                    result);
+            return resultOf(source, seen, decision, result, options);
         }
     }
 
-    private static <S> CommandResult<S> withoutEvents(KnownAggregate<S> latest) {
-        return new CommandResult<>(latest.aggregate(), List.of(), Optional.empty());
+    private CommandResult<S> repeatOf(List<RecordedEvent> stored, KnownAggregate<S> latest) {
+        return new CommandResult<>(
+                latest.aggregate(), stored, AppendResult.ofRepeat(client, stored), true);
     }
 
     private CommandResult<S> resultOf(
             Source.OneStream source,
             KnownAggregate<S> seen,
             Decision<S> decision,
-            List<RecordedEvent> recorded,
-            AppendResult result) {
+            AppendResult result,
+            CommandOptions options) {
         if (result.isDuplicate()) {
             // The nodes have checked no condition, so the state may be outdated in any way.
-            boolean isAtSameVersions =
-                    !recorded.isEmpty() && recorded.get(0).version() == seen.version() + 1;
             return new CommandResult<>(
                     states.latest(source, seen).aggregate(),
-                    isAtSameVersions ? recorded : List.of(),
-                    Optional.of(result));
-        } else if (recorded.isEmpty()) {
-            return new CommandResult<>(seen.aggregate(), recorded, Optional.of(result));
+                    options.id() == null
+                            ? AppendedEvents.of(result)
+                            : options.storedEvents(client, source),
+                    Optional.of(result),
+                    options.id() != null);
+        }
+        List<RecordedEvent> recorded = AppendedEvents.of(result);
+        if (recorded.isEmpty()) {
+            return new CommandResult<>(seen.aggregate(), recorded, Optional.of(result), false);
         }
         S state = decision.stateAfter(recorded);
         states.appended(source, seen, state, recorded);
         return new CommandResult<>(
-                new Aggregate<>(state, result.lastVersion()), recorded, Optional.of(result));
+                new Aggregate<>(state, result.lastVersion()), recorded, Optional.of(result), false);
+    }
+
+    RidgelineClient client() {
+        return client;
+    }
+
+    BiFunction<S, RecordedEvent, S> evolve() {
+        return evolve;
+    }
+
+    AggregateStates<S> states() {
+        return states;
+    }
+
+    TurnLocks<Source> turns() {
+        return turns;
+    }
+
+    CommandOptions options() {
+        return command;
     }
 
     /// Builds [Aggregates].

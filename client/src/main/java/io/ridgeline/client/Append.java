@@ -12,6 +12,7 @@ import io.ridgeline.api.v1.StreamCondition;
 import io.ridgeline.client.internal.EncodedAppend;
 import io.ridgeline.client.internal.Failure;
 import io.ridgeline.client.internal.FailureException;
+import io.ridgeline.client.internal.MetadataFields;
 import io.ridgeline.client.internal.OrdinalLayout;
 import io.ridgeline.client.internal.PositionCodec;
 import io.ridgeline.client.internal.QueriedPlaces;
@@ -19,9 +20,12 @@ import io.ridgeline.client.internal.Slots;
 import io.ridgeline.client.internal.Traces;
 import io.ridgeline.client.internal.Utf8;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -73,7 +77,8 @@ public final class Append {
     private io.ridgeline.api.v1.@Nullable Trim trim;
 
     /// @param spareId its id if it has none, and the transaction has no events
-    private record StreamTimer(String stream, TimerChange change, UUID spareId) {}
+    private record StreamTimer(
+            String stream, TimerChange change, UUID spareId, AddedMetadata metadata) {}
 
     Append(RidgelineClient client, String stream) {
         this.client = client;
@@ -171,8 +176,8 @@ public final class Append {
     public Append event(EventData event) {
         EventData added = client.correlates() ? Correlation.addTo(event) : event;
         if (traceparent.isEmpty()) {
-            traceparent = added.traceparent();
-            tracestateOfEvent = Correlation.addedTracestate(added);
+            traceparent = added.trace(Correlation.TRACEPARENT);
+            tracestateOfEvent = added.trace(Correlation.TRACESTATE);
         }
         events.add(added);
         streamOfEvent.add(streamBytes);
@@ -208,7 +213,12 @@ public final class Append {
     ///
     /// @param change at most one for each timer
     public Append timer(TimerChange change) {
-        timers.add(new StreamTimer(stream, change, EventIds.next()));
+        return timer(change, client.correlates() ? Correlation.current() : AddedMetadata.NONE);
+    }
+
+    /// Adds a timer with the metadata of its command.
+    Append timer(TimerChange change, AddedMetadata metadata) {
+        timers.add(new StreamTimer(stream, change, EventIds.next(), metadata));
         severalStreams |= !stream.equals(firstStream);
         return this;
     }
@@ -310,6 +320,15 @@ public final class Append {
     /// default}
     public String partitionKey() {
         return partitionKey == null ? firstStream : partitionKey;
+    }
+
+    /// {@return the stream of the event at a place}
+    String streamOf(int place) {
+        return new String(streamOfEvent.get(place), StandardCharsets.UTF_8);
+    }
+
+    boolean hasContent() {
+        return !events.isEmpty() || !conditions.isEmpty() || !queries.isEmpty();
     }
 
     boolean hasOnlyTimers() {
@@ -433,12 +452,37 @@ public final class Append {
         for (StreamTimer timer : timers) {
             TimerChange change = timer.change;
             boolean needsId = events.isEmpty() && change.id().isEmpty();
-            request.addTimers(
-                    (needsId ? change.withId(timer.spareId) : change).toMessage(timer.stream));
+            change = needsId ? change.withId(timer.spareId) : change;
+            request.addTimers(withFields(change, timer).toMessage(timer.stream));
         }
         if (events.isEmpty() && traceparent.isEmpty() && client.correlates()) {
             request.setTraceparent(Traces.current());
         }
+    }
+
+    /// The cause of a timer's event is the last event of its stream, or else the first of all.
+    private TimerChange withFields(TimerChange change, StreamTimer timer) {
+        AddedMetadata added = timer.metadata;
+        EventData cause = events.isEmpty() ? null : events.get(0);
+        if (cause != null) {
+            byte[] name = Utf8.encode(timer.stream);
+            int last = events.size() - 1;
+            while (last > 0 && !Arrays.equals(streamOfEvent.get(last), name)) {
+                last--;
+            }
+            cause = events.get(last);
+            added = cause.addedMetadata().orElse(added);
+        }
+        if (change.isCancellation() || added.fields().isEmpty()) {
+            return change;
+        } else if (cause != null) {
+            Map<String, String> ofCause =
+                    MetadataFields.read(ByteBuffer.wrap(cause.metadataShared())).orElse(Map.of());
+            added = added.withCause(Correlation.namingCause(cause.id(), ofCause));
+        } else if (added.cause().isEmpty()) {
+            added = added.withCause(Correlation.namingCause(change.id().orElseThrow(), Map.of()));
+        }
+        return change.withAddedMetadata(added);
     }
 
     static StreamCondition condition(String name, Expect expect) {

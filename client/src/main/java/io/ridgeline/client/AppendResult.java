@@ -29,6 +29,39 @@ public final class AppendResult {
         this.length = length;
     }
 
+    /// {@return the result that a repeat of an append to one stream would get; empty without
+    /// events}
+    ///
+    /// @param stored the events of that append
+    static Optional<AppendResult> ofRepeat(RidgelineClient client, List<RecordedEvent> stored) {
+        if (stored.isEmpty()) {
+            return Optional.empty();
+        }
+        RecordedEvent first = stored.get(0);
+        RecordedEvent last = stored.get(stored.size() - 1);
+        AppendResponse.Builder response =
+                AppendResponse.newBuilder()
+                        .setDuplicate(true)
+                        .setFirstSequence(first.sequence())
+                        .setLastOrdinal(last.commitTime().isEmpty() ? 0 : last.ordinal());
+        response.getPositionBuilder()
+                .setPartition(last.partition())
+                .setHistory(last.history())
+                .setSequence(last.sequence());
+        response.addStreamsBuilder()
+                .setStream(first.stream())
+                .setFirstVersion(first.version())
+                .setLastVersion(last.version());
+        Append append = client.append(first.stream());
+        stored.forEach(event -> append.event(EventData.json(event.type(), "").withId(event.id())));
+        byte[] message = response.build().toByteArray();
+        return Optional.of(new AppendResult(append, message, 0, message.length));
+    }
+
+    Append append() {
+        return append;
+    }
+
     /// Decodes the message on first use, since most callers only need to know that the append
     /// succeeded. Racing threads decode equal values.
     private AppendResponse response() {

@@ -3,8 +3,9 @@ package io.ridgeline.client;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
-import org.jspecify.annotations.Nullable;
+import java.util.function.IntFunction;
 
 /// The id of a command, from which the ids of its events follow.
 ///
@@ -12,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 record CommandId(String text, boolean mayHaveTimers) {
     /// No stream gets this far.
     private static final Expect NEVER = Expect.version(Long.MAX_VALUE - 1);
+
+    /// Limits the events of later commands that a search for an earlier attempt reads in vain.
+    private static final int RUN_EVENTS_MAX = 31;
 
     private static final String PROBE = "RidgelineCommandProbe";
 
@@ -21,51 +25,72 @@ record CommandId(String text, boolean mayHaveTimers) {
         }
     }
 
-    CommandId(String text) {
-        this(text, false);
-    }
-
-    static @Nullable CommandId withTimers(@Nullable CommandId command) {
-        return command == null ? null : new CommandId(command.text, true);
-    }
-
-    /// {@return a timer of a decision without events, with the id of the event in its place} So a
-    /// repeat meets the first id, whether it decides on events or on timers.
-    TimerChange identify(Source.OneStream source, TimerChange timer, int place) {
-        return timer.withId(eventId(source, place));
-    }
-
-    /// {@return the events of a decision, with the ids of this command}
-    List<EventData> identify(Source.OneStream source, List<EventData> events) {
-        List<EventData> identified = new ArrayList<>(events.size());
-        for (EventData event : events) {
-            identified.add(event.withId(eventId(source, identified.size())));
-        }
-        return identified;
-    }
-
+    /// {@return the ids of a command's events by their places, from 0} The timers of a command
+    /// without events take these ids. So a repeat meets the first id, whatever it decides.
+    ///
     /// Stored ids depend on this derivation. It is unambiguous, since the name of a stream has no
     /// line break.
-    ///
-    /// @param place that of the event in the command, from 0
-    private UUID eventId(Source.OneStream source, int place) {
-        return UUID.nameUUIDFromBytes(
-                (place + "\n" + source.stream() + "\n" + text).getBytes(StandardCharsets.UTF_8));
+    IntFunction<UUID> ofCommand(String stream) {
+        return place ->
+                UUID.nameUUIDFromBytes(
+                        (place + "\n" + stream + "\n" + text).getBytes(StandardCharsets.UTF_8));
     }
 
-    /// {@return whether the first event or timer of this command was ever appended}
-    boolean hasTakenEffect(RidgelineClient client, Source.OneStream source) {
-        UUID first = eventId(source, 0);
-        String key = source.partitionKey().isEmpty() ? source.stream() : source.partitionKey();
-        if (client.get(first, key).isPresent()) {
-            return true;
-        }
-        Append probe = client.append(source.stream()).partitionKey(source.partitionKey());
+    /// {@return the ids of a transaction's events by their places} No stream has an empty name, so
+    /// they differ from those of commands.
+    ///
+    /// @param firstLoad keeps apart the transactions of tenants that choose the same id
+    IntFunction<UUID> ofTransaction(String firstLoad) {
+        return ofCommand("\n" + firstLoad);
+    }
+
+    /// {@return the events that an earlier attempt has stored; none if its first one is trimmed}
+    ///
+    /// @param partitionKey that of a command; empty for a transaction, which may have used any
+    static List<RecordedEvent> storedEvents(
+            RidgelineClient client, IntFunction<UUID> ids, String partitionKey) {
+        List<RecordedEvent> stored = new ArrayList<>();
+        do {
+            RecordedEvent first = client.get(ids.apply(stored.size()), partitionKey).orElse(null);
+            if (first == null) {
+                break;
+            }
+            stored.add(first);
+            Read rest = client.read(Source.stream(first.stream(), first.partitionKey()));
+            try (EventIterator events =
+                    rest.from(first.version() + 1).limit(RUN_EVENTS_MAX).iterator()) {
+                while (events.hasNext()) {
+                    RecordedEvent event = events.next();
+                    if (!event.id().equals(ids.apply(stored.size()))) {
+                        break;
+                    }
+                    stored.add(event);
+                }
+            }
+        } while (partitionKey.isEmpty() || stored.size() % (RUN_EVENTS_MAX + 1) == 0);
+        return stored;
+    }
+
+    /// {@return the events of the first attempt of a command; empty if none has taken effect}
+    Optional<List<RecordedEvent>> firstAttempt(RidgelineClient client, Source.OneStream source) {
+        IntFunction<UUID> ids = ofCommand(source.stream());
+        Source.OneStream stream = source.withEffectiveKey();
+        List<RecordedEvent> stored = storedEvents(client, ids, stream.partitionKey());
+        return stored.isEmpty() && !isTakenUnseen(client, stream, ids.apply(0))
+                ? Optional.empty()
+                : Optional.of(stored);
+    }
+
+    /// {@return whether a trimmed event or a change of a timer has an id}
+    ///
+    /// @param stream with its effective key
+    boolean isTakenUnseen(RidgelineClient client, Source.OneStream stream, UUID id) {
+        Append probe = client.append(stream.stream()).partitionKey(stream.partitionKey());
         if (mayHaveTimers) {
-            return isTaken(probe.timer(TimerChange.cancel(PROBE).withId(first)));
+            return isTaken(probe.timer(TimerChange.cancel(PROBE).withId(id)));
         }
-        return client.range(source.stream(), key).firstVersion() > 0
-                && isTaken(probe.event(EventData.json(PROBE, "{}").withId(first)));
+        return client.range(stream.stream(), stream.partitionKey()).firstVersion() > 0
+                && isTaken(probe.event(EventData.json(PROBE, "{}").withId(id)));
     }
 
     /// No read finds a trimmed event or a change of a timer, but its id stays taken. Nodes check

@@ -7,12 +7,16 @@ import java.util.Optional;
 ///
 /// @param <S> the type of the state
 /// @param aggregate the state after the command
-/// @param events the events that the command has appended, as a read returns them; none if it
-///   decided on none, or if an earlier call has appended the same events
+/// @param events the events that the command has stored. For a repeat, they are those of its first
+///   attempt, unless these are trimmed
 /// @param append the result of the append, whose position others can wait for; empty if the command
 ///   has appended nothing, and knows no result of an earlier attempt
+/// @param isRepeat whether an earlier attempt with the same command id has taken effect
 public record CommandResult<S>(
-        Aggregate<S> aggregate, List<RecordedEvent> events, Optional<AppendResult> append) {
+        Aggregate<S> aggregate,
+        List<RecordedEvent> events,
+        Optional<AppendResult> append,
+        boolean isRepeat) {
     /// Creates a result with an unmodifiable copy of the list.
     public CommandResult {
         events = List.copyOf(events);

@@ -2,11 +2,11 @@ package io.ridgeline.client;
 
 import io.ridgeline.client.internal.MetadataFields;
 import io.ridgeline.client.internal.Traces;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.UUID;
 
 /// Records the cause, the correlation id and the trace context of events in their metadata. Typed
 /// events get these automatically. For other events, use [RidgelineClient.Builder#correlate] or
@@ -19,13 +19,15 @@ import java.util.Optional;
 /// | `$causationId` | the id of the cause |
 /// | `$correlationId` | the correlation id of the cause, or else the id of the cause |
 ///
+/// The fields that the cause [propagates][RidgelineClient.Builder#propagate] are added, too.
+///
 /// The *cause* is the event that the thread is handling for a subscription or a group. A handler of
 /// batches, or one that passes its work to another thread, names it with [#causedBy].
 ///
 /// An append that differs from an earlier one only in its trace context is a repeat of it.
 public final class Correlation {
-    private static final String TRACEPARENT = "traceparent";
-    private static final String TRACESTATE = "tracestate";
+    static final String TRACEPARENT = "traceparent";
+    static final String TRACESTATE = "tracestate";
     private static final String CAUSATION_ID = "$causationId";
     private static final String CORRELATION_ID = "$correlationId";
 
@@ -61,42 +63,70 @@ public final class Correlation {
     /// that the metadata already has stay as they are, and so does metadata that is not a JSON
     /// object.
     public static EventData addTo(EventData event) {
+        AddedMetadata current = current();
+        return current.equals(AddedMetadata.NONE)
+                ? event
+                : event.withAddedMetadata(event.addedMetadata().orElse(current));
+    }
+
+    /// {@return this thread's trace context and cause, with the fields that the cause propagates}
+    static AddedMetadata current() {
         RecordedEvent cause = CurrentCause.ofThread().event;
-        String trace = Traces.current();
-        if (cause == null && trace.isEmpty()) {
-            return event;
-        }
-        Map<String, String> own =
-                MetadataFields.read(ByteBuffer.wrap(event.metadataShared())).orElse(null);
-        if (own == null) {
-            return event;
+        String parent = Traces.current();
+        if (cause == null && parent.isEmpty()) {
+            return AddedMetadata.NONE;
         }
         Map<String, String> ofCause = cause == null ? Map.of() : members(cause);
         String state = Traces.currentState();
-        if (trace.isEmpty()) {
-            trace = traceparent(ofCause).orElse("");
+        if (parent.isEmpty()) {
+            parent = traceparent(ofCause).orElse("");
             state = tracestate(ofCause).map(Traces::shortened).orElse("");
         }
-        // Nodes overlook the trace context of a repeat only if it comes first.
-        Map<String, String> added = new LinkedHashMap<>();
-        if (!trace.isEmpty() && !own.containsKey(TRACEPARENT)) {
-            added.put(TRACEPARENT, trace);
+        Map<String, String> trace = new LinkedHashMap<>();
+        if (!parent.isEmpty()) {
+            trace.put(TRACEPARENT, parent);
             if (!state.isEmpty()) {
-                added.put(TRACESTATE, state);
+                trace.put(TRACESTATE, state);
             }
         }
-        if (cause != null) {
-            added.put(CAUSATION_ID, cause.id().toString());
-            added.put(CORRELATION_ID, correlationId(cause, ofCause));
+        Map<String, String> fields = cause == null ? Map.of() : propagatedFields(cause);
+        return new AddedMetadata(
+                trace,
+                cause == null ? Map.of() : namingCause(cause.id(), ofCause),
+                fields,
+                fields.keySet(),
+                false);
+    }
+
+    /// {@return the members that name an event as the cause}
+    ///
+    /// @param ofCause the members of that event's metadata
+    static Map<String, String> namingCause(UUID cause, Map<String, String> ofCause) {
+        Map<String, String> members = new LinkedHashMap<>();
+        members.put(CAUSATION_ID, cause.toString());
+        members.put(CORRELATION_ID, member(ofCause, CORRELATION_ID).orElse(cause.toString()));
+        return members;
+    }
+
+    /// {@return the fields of an event that its effects inherit}
+    static Map<String, String> propagatedFields(RecordedEvent event) {
+        Map<String, String> fields = new TreeMap<>();
+        for (Tag tag : event.tags()) {
+            if (tag.key().startsWith(AddedMetadata.TAG_PREFIX)) {
+                String name = tag.key().substring(AddedMetadata.TAG_PREFIX.length());
+                if (AddedMetadata.isFieldName(name)
+                        && tag.value().equals(members(event).get(name))) {
+                    fields.put(name, tag.value());
+                }
+            }
         }
-        added.keySet().removeAll(own.keySet());
-        if (added.isEmpty()) {
-            return event;
-        }
-        String rest =
-                own.isEmpty() ? "" : new String(event.metadataShared(), StandardCharsets.UTF_8);
-        return event.withMetadata(MetadataFields.prepend(added, rest))
-                .inTrace(added.getOrDefault(TRACEPARENT, ""));
+        return fields;
+    }
+
+    /// {@return a field of an event's metadata, such as one from a [MetadataProvider]; empty if the
+    /// event has no text or number under that name}
+    public static Optional<String> field(RecordedEvent event, String name) {
+        return member(members(event), name);
     }
 
     /// {@return the id of the event that has caused an event; empty if it names none}
@@ -107,11 +137,7 @@ public final class Correlation {
     /// {@return the correlation id, which an event shares with all its causes and effects} An event
     /// without one begins a chain, and the result is its own id.
     public static String correlationId(RecordedEvent event) {
-        return correlationId(event, members(event));
-    }
-
-    private static String correlationId(RecordedEvent event, Map<String, String> members) {
-        return member(members, CORRELATION_ID).orElseGet(() -> event.id().toString());
+        return member(members(event), CORRELATION_ID).orElseGet(() -> event.id().toString());
     }
 
     /// {@return the W3C trace context in which an event was appended; empty if it has no valid one}
@@ -127,15 +153,6 @@ public final class Correlation {
     /// [#traceparent(RecordedEvent)]}
     public static Optional<String> tracestate(RecordedEvent event) {
         return tracestate(members(event));
-    }
-
-    /// {@return the state of the trace that [#addTo] has given an event; empty for none}
-    static String addedTracestate(EventData event) {
-        return event.traceparent().isEmpty()
-                ? ""
-                : MetadataFields.read(ByteBuffer.wrap(event.metadataShared()))
-                        .flatMap(Correlation::tracestate)
-                        .orElse("");
     }
 
     private static Optional<String> tracestate(Map<String, String> members) {

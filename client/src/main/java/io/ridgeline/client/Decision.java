@@ -1,9 +1,13 @@
 package io.ridgeline.client;
 
 import io.ridgeline.client.internal.TypedFold;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -12,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class Decision<S> {
     private final BiFunction<S, RecordedEvent, S> evolve;
     private final Predicate<EventData> isApplied;
+    private final CommandOptions command;
     private S state;
     private List<EventData> events = List.of();
     private List<TimerChange> timers = List.of();
@@ -24,18 +29,21 @@ final class Decision<S> {
             S seen,
             Function<S, EventsAndTimers> decide,
             BiFunction<S, RecordedEvent, S> evolve,
-            Predicate<EventData> isApplied) {
+            Predicate<EventData> isApplied,
+            CommandOptions command) {
+        this.command = command;
         this.evolve = evolve;
         this.isApplied = isApplied;
         state = seen;
         try {
             EventsAndTimers decided = decide.apply(seen);
+            List<EventData> all = decided.events().stream().map(command.metadata()::addTo).toList();
             if (evolve instanceof TypedFold<S> typed) {
-                for (EventData event : decided.events()) {
+                for (EventData event : all) {
                     state = isApplied.test(event) ? typed.applyUnsent(state, event) : state;
                 }
             }
-            events = decided.events();
+            events = all;
             timers = decided.timers();
         } catch (RuntimeException e) {
             refusal = e;
@@ -53,28 +61,35 @@ final class Decision<S> {
     }
 
     /// Adds the events and the timers to an append, with the ids of the command if it has one.
-    void addTo(Append append, Source.OneStream source, @Nullable CommandId command) {
-        AppendedEvents.addTimed(
-                command == null ? events : command.identify(source, events), append);
+    void addTo(Append append, String stream) {
+        CommandId id = command.id();
+        IntFunction<UUID> ids = id == null ? null : id.ofCommand(stream);
+        Instant now = append.client().now();
+        for (int i = 0; i < events.size(); i++) {
+            EventData event = AppendedEvents.timed(events.get(i), now);
+            append.event(ids == null ? event : event.withId(ids.apply(i)));
+        }
         for (int i = 0; i < timers.size(); i++) {
             // Beside events, the ids of timers follow from the first one.
+            TimerChange timer = timers.get(i);
             append.timer(
-                    command == null || !events.isEmpty()
-                            ? timers.get(i)
-                            : command.identify(source, timers.get(i), i));
+                    ids == null || !events.isEmpty() ? timer : timer.withId(ids.apply(i)),
+                    command.metadata());
         }
     }
 
-    /// {@return whether the decision has refused a command that has already taken effect} A repeat
-    /// decides on a later state than the first attempt.
+    /// {@return the events of an earlier attempt that has taken effect, for a decision that is
+    /// [empty][#isEmpty]} A repeat decides on a later state than the first attempt.
     ///
-    /// @throws RuntimeException any other refusal
-    boolean isRefusedRepeat(
-            RidgelineClient client, Source.OneStream source, @Nullable CommandId command) {
-        if (refusal != null && (command == null || !command.hasTakenEffect(client, source))) {
+    /// @throws RuntimeException the refusal of a command that is no repeat
+    Optional<List<RecordedEvent>> firstAttempt(RidgelineClient client, Source.OneStream source) {
+        CommandId id = command.id();
+        Optional<List<RecordedEvent>> first =
+                id == null ? Optional.empty() : id.firstAttempt(client, source);
+        if (refusal != null && first.isEmpty()) {
             throw refusal;
         }
-        return refusal != null;
+        return first;
     }
 
     /// {@return the state after the events}

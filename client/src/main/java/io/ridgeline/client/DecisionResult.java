@@ -7,12 +7,13 @@ import java.util.Optional;
 ///
 /// @param <S> the type of the state
 /// @param state the state after the command
-/// @param events the events of the decision, as a read returns them. If the append is a
-///   [duplicate][AppendResult#isDuplicate], their times and trace contexts are those of this call
+/// @param events the events that the command has stored. For a repeat, they are those of its first
+///   attempt, unless these are trimmed
 /// @param append the result of the append, whose position others can wait for; empty if the command
 ///   has appended nothing, and knows no result of an earlier attempt
+/// @param isRepeat whether an earlier attempt with the same command id has taken effect
 public record DecisionResult<S>(
-        S state, List<RecordedEvent> events, Optional<AppendResult> append) {
+        S state, List<RecordedEvent> events, Optional<AppendResult> append, boolean isRepeat) {
     /// Creates a result with an unmodifiable copy of the list.
     public DecisionResult {
         events = List.copyOf(events);

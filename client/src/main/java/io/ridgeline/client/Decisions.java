@@ -2,9 +2,9 @@ package io.ridgeline.client;
 
 import io.ridgeline.client.QueryStates.Seen;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /// Runs commands whose rules span several streams of a partition key. A command builds a state from
 /// the events that match a query, decides, and appends unless the query has new matches. After a
@@ -15,10 +15,10 @@ import org.jspecify.annotations.Nullable;
 /// seats.execute(Query.tags("course", "c1"), "course-c1", it -> List.of(it.subscribe("s7")));
 /// ```
 ///
-/// Each command reads all matches; trimmed and erased events do not count. The commands of one
-/// client take turns if an item of their queries has the same tags, so they do not conflict with
-/// each other. In its turn, a command reads only the matches that are new. Immutable and
-/// thread-safe. Its commands and loads block.
+/// Each command reads all matches, and fails if trimmed or erased events may have matched. The
+/// commands of one client take turns if an item of their queries has the same tags, so they do not
+/// conflict with each other. In its turn, a command reads only the matches that are new. Immutable
+/// and thread-safe. Its commands and loads block.
 ///
 /// @param <S> the type of the state, which must be immutable
 public final class Decisions<S> {
@@ -26,9 +26,9 @@ public final class Decisions<S> {
     private final String partitionKey;
     private final QueryStates<S> states;
     private final ConflictRetries retries;
-    private final @Nullable CommandId command;
+    private final CommandOptions command;
 
-    Decisions(QueryStates<S> states, ConflictRetries retries, @Nullable CommandId command) {
+    Decisions(QueryStates<S> states, ConflictRetries retries, CommandOptions command) {
         this.client = states.client();
         this.partitionKey = states.partitionKey();
         this.states = states;
@@ -63,13 +63,27 @@ public final class Decisions<S> {
 
     /// {@return a copy that makes one command idempotent} The copy derives the ids of new events
     /// from the id of the command. The command can then be repeated after an
-    /// [IndeterminateException] or a restart, and takes effect once. A repeat succeeds with the
-    /// latest state, even if its decision differs. By default, commands have no id.
+    /// [IndeterminateException] or a restart, and takes effect once. A repeat returns the events of
+    /// the first attempt and the latest state, even if its decision differs. By default, commands
+    /// have no id.
     ///
     /// @param id unique among the commands on a stream, such as a request's `Idempotency-Key`
     /// @throws IllegalArgumentException if the id is blank
     public Decisions<S> withCommandId(String id) {
-        return new Decisions<>(states, retries, new CommandId(id));
+        return new Decisions<>(states, retries, command.withId(id));
+    }
+
+    /// {@return a copy whose commands add fields to the metadata of their events and timers} They
+    /// replace the fields with the same names from the [MetadataProvider] or the cause.
+    ///
+    /// @throws IllegalArgumentException if a name begins with `$`, or is `traceparent` or
+    ///   `tracestate`
+    public Decisions<S> withMetadata(Map<String, String> fields) {
+        return new Decisions<>(states, retries, command.withMetadata(fields));
+    }
+
+    QueryStates<S> states() {
+        return states;
     }
 
     /// {@return the state built from all events that match a query} Blocks, and includes all events
@@ -101,7 +115,7 @@ public final class Decisions<S> {
                 query,
                 stream,
                 state -> new EventsAndTimers(decide.apply(state), List.of()),
-                command);
+                command.start(client, false));
     }
 
     /// Runs a command that decides on the events that match a query, appends new events to a
@@ -115,14 +129,14 @@ public final class Decisions<S> {
     /// @return the new state and events
     public DecisionResult<S> executeWithTimers(
             Query query, String stream, Function<S, EventsAndTimers> decide) {
-        return runInTurn(query, stream, decide, CommandId.withTimers(command));
+        return runInTurn(query, stream, decide, command.start(client, true));
     }
 
     private DecisionResult<S> runInTurn(
             Query query,
             String stream,
             Function<S, EventsAndTimers> decide,
-            @Nullable CommandId id) {
+            CommandOptions options) {
         Source.OneStream target = (Source.OneStream) Source.stream(stream, partitionKey);
         try (TurnLocks<String>.Ticket turn = client.decisionTurns().join(turnKeysOf(query))) {
             // The long read needs no turn.
@@ -134,7 +148,7 @@ public final class Decisions<S> {
                     target,
                     turn.followsAnother() ? states.catchUp(query, seen, false) : seen,
                     decide,
-                    id);
+                    options);
         }
     }
 
@@ -153,7 +167,7 @@ public final class Decisions<S> {
             Source.OneStream target,
             Seen<S> first,
             Function<S, EventsAndTimers> decide,
-            @Nullable CommandId id) {
+            CommandOptions options) {
         Seen<S> seen = first;
         boolean isLatest = false;
         for (int attempt = 1; ; isLatest = true) {
@@ -164,12 +178,16 @@ public final class Decisions<S> {
                             states.evolve(),
                             event ->
                                     QueryStates.isApplied(event.type())
-                                            && query.matches(event.type(), event.tags()));
+                                            && query.matches(event.type(), event.tags()),
+                            options);
             if (decision.isEmpty()) {
                 Seen<S> latest = isLatest ? seen : states.catchUp(query, seen, true);
                 if (latest.matches() == seen.matches()) {
-                    boolean isRepeat = decision.isRefusedRepeat(client, target, id);
-                    return withoutEvents(isRepeat ? load(query) : seen.state());
+                    return decision.firstAttempt(client, target)
+                            .map(stored -> repeatOf(stored, query))
+                            .orElseGet(() ->
+                                    new DecisionResult<>(
+                                            latest.state(), List.of(), Optional.empty(), false));
                 }
                 seen = latest;
                 continue;
@@ -178,16 +196,16 @@ public final class Decisions<S> {
                     client.append(target.stream())
                             .partitionKey(partitionKey)
                             .expectNone(query, seen.position());
-            decision.addTo(append, target, id);
+            decision.addTo(append, target.stream());
             AppendResult result;
             try {
                 result = append.send();
             } catch (EventIdConflictException e) {
-                if (id == null) {
+                if (options.id() == null) {
                     throw e;
                 }
                 // An earlier attempt has taken effect with other events.
-                return withoutEvents(load(query));
+                return repeatOf(options.storedEvents(client, target), query);
             } catch (QueryConflictException e) {
                 if (e.outcome() == Outcome.UNKNOWN) {
                     throw e;
@@ -196,17 +214,20 @@ public final class Decisions<S> {
                 seen = states.catchUp(query, seen, true);
                 continue;
             }
-            List<RecordedEvent> recorded = AppendedEvents.of(target, append.events(), result);
+            boolean isRepeat = result.isDuplicate() && options.id() != null;
+            List<RecordedEvent> recorded =
+                    isRepeat ? options.storedEvents(client, target) : AppendedEvents.of(result);
             // For a duplicate, the state may already include the events, or lack others.
             S state =
                     result.isDuplicate()
                             ? states.catchUp(query, seen, true).state()
                             : decision.stateAfter(recorded);
-            return new DecisionResult<>(state, recorded, Optional.of(result));
+            return new DecisionResult<>(state, recorded, Optional.of(result), isRepeat);
         }
     }
 
-    private DecisionResult<S> withoutEvents(S state) {
-        return new DecisionResult<>(state, List.of(), Optional.empty());
+    private DecisionResult<S> repeatOf(List<RecordedEvent> stored, Query query) {
+        return new DecisionResult<>(
+                load(query), stored, AppendResult.ofRepeat(client, stored), true);
     }
 }

@@ -21,24 +21,20 @@ public final class EventData {
     private final String contentType;
     private final byte[] contentTypeBytes;
     private final byte[] data;
-    private final byte[] metadata;
+    private final EventMetadata metadata;
     private final TagSet tags;
     private final @Nullable Long createdMicros;
     private final int schemaId;
-
-    /// The trace of which the append of this event is a part; empty for none.
-    private final String traceparent;
 
     private EventData(
             UUID id,
             String type,
             String contentType,
             byte[] data,
-            byte[] metadata,
+            EventMetadata metadata,
             TagSet tags,
             @Nullable Long createdMicros,
-            int schemaId,
-            String traceparent) {
+            int schemaId) {
         this.id = id;
         this.type = type;
         this.typeBytes = Utf8.encode(type);
@@ -49,7 +45,6 @@ public final class EventData {
         this.tags = tags;
         this.createdMicros = createdMicros;
         this.schemaId = schemaId;
-        this.traceparent = traceparent;
     }
 
     /// {@return an event with JSON as its data}
@@ -58,7 +53,14 @@ public final class EventData {
     /// @param json the data, which is not checked
     public static EventData json(String type, String json) {
         return new EventData(
-                EventIds.next(), type, "", Utf8.encode(json), NONE, TagSet.EMPTY, null, 0, "");
+                EventIds.next(),
+                type,
+                "",
+                Utf8.encode(json),
+                EventMetadata.NONE,
+                TagSet.EMPTY,
+                null,
+                0);
     }
 
     /// {@return an event with data that is not JSON}
@@ -68,7 +70,14 @@ public final class EventData {
     /// @param data the data, which is copied
     public static EventData of(String type, String contentType, byte[] data) {
         return new EventData(
-                EventIds.next(), type, contentType, data.clone(), NONE, TagSet.EMPTY, null, 0, "");
+                EventIds.next(),
+                type,
+                contentType,
+                data.clone(),
+                EventMetadata.NONE,
+                TagSet.EMPTY,
+                null,
+                0);
     }
 
     /// {@return a copy with the given event id, which must be unique within the partition key} By
@@ -77,26 +86,19 @@ public final class EventData {
     /// @param newId preferably a UUID of version 7, see [EventIds]
     public EventData withId(UUID newId) {
         return new EventData(
-                newId,
-                type,
-                contentType,
-                data,
-                metadata,
-                tags,
-                createdMicros,
-                schemaId,
-                traceparent);
+                newId, type, contentType, data, metadata, tags, createdMicros, schemaId);
     }
 
-    /// {@return a copy whose metadata is the given text, in UTF-8} By default, an event has no
-    /// metadata.
+    /// {@return a copy whose metadata is the given text, in UTF-8} See [#withMetadata(byte[])].
     ///
     /// @param json usually JSON, not checked
     public EventData withMetadata(String json) {
         return withMetadata(Utf8.encode(json));
     }
 
-    /// {@return a copy whose metadata is the given bytes} By default, an event has no metadata.
+    /// {@return a copy whose metadata is the given bytes} By default, an event has no metadata. A
+    /// JSON object keeps the [cause, the trace][Correlation] and the [fields][MetadataProvider]
+    /// that the client has added, unless it has members with their names.
     ///
     /// @param bytes the metadata, which is copied
     public EventData withMetadata(byte[] bytes) {
@@ -105,11 +107,10 @@ public final class EventData {
                 type,
                 contentType,
                 data,
-                bytes.clone(),
+                metadata.withOwn(bytes.clone()),
                 tags,
                 createdMicros,
-                schemaId,
-                traceparent);
+                schemaId);
     }
 
     /// {@return a copy with one more tag} An event can have several tags with the same key. Adding
@@ -126,8 +127,7 @@ public final class EventData {
                 metadata,
                 tags.with(key, value),
                 createdMicros,
-                schemaId,
-                traceparent);
+                schemaId);
     }
 
     /// {@return a copy with the time at which the event happened} Without it, the server uses the
@@ -139,8 +139,7 @@ public final class EventData {
                 Math.addExact(
                         Math.multiplyExact(created.getEpochSecond(), 1_000_000L),
                         created.getNano() / 1_000L);
-        return new EventData(
-                id, type, contentType, data, metadata, tags, micros, schemaId, traceparent);
+        return new EventData(id, type, contentType, data, metadata, tags, micros, schemaId);
     }
 
     /// {@return a copy with the id of the schema that its data follows}
@@ -148,17 +147,21 @@ public final class EventData {
     /// @param schema the id in the schema registry, as an unsigned number; 0 for none, which is the
     ///   default
     public EventData withSchemaId(int schema) {
-        return new EventData(
-                id, type, contentType, data, metadata, tags, createdMicros, schema, traceparent);
+        return new EventData(id, type, contentType, data, metadata, tags, createdMicros, schema);
     }
 
-    EventData inTrace(String parent) {
-        return new EventData(
-                id, type, contentType, data, metadata, tags, createdMicros, schemaId, parent);
+    EventData withAddedMetadata(AddedMetadata added) {
+        EventMetadata merged = metadata.withAdded(added);
+        return new EventData(id, type, contentType, data, merged, tags, createdMicros, schemaId);
     }
 
-    String traceparent() {
-        return traceparent;
+    AddedMetadata addedMetadata() {
+        return metadata.added();
+    }
+
+    /// {@return a member of the trace context that the client has added; empty for none}
+    String trace(String name) {
+        return metadata.trace(name);
     }
 
     /// {@return the id of the event}
@@ -183,12 +186,12 @@ public final class EventData {
 
     /// {@return a copy of the metadata}
     public byte[] metadata() {
-        return metadata.clone();
+        return metadata.bytes().clone();
     }
 
     /// {@return the tags, sorted by key, then by value}
     public List<Tag> tags() {
-        return tags.toList();
+        return metadata.addTagsTo(tags).toList();
     }
 
     /// {@return the id of the data's schema in the registry, as an unsigned number; 0 for none}
@@ -198,7 +201,7 @@ public final class EventData {
 
     /// {@return the size of type, data and metadata together, in bytes}
     public int sizeBytes() {
-        return typeBytes.length + data.length + metadata.length;
+        return typeBytes.length + data.length + metadata.bytes().length;
     }
 
     byte[] typeBytes() {
@@ -214,7 +217,7 @@ public final class EventData {
     }
 
     byte[] metadataShared() {
-        return metadata;
+        return metadata.bytes();
     }
 
     /// {@return the time at which the event happened; empty if the server sets it}

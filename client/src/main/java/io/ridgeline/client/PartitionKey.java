@@ -60,7 +60,7 @@ public final class PartitionKey {
         return new Decisions<>(
                 new QueryStates<>(client, key, initial, evolve, MissingEvents.none()),
                 ConflictRetries.DEFAULT,
-                null);
+                CommandOptions.NONE);
     }
 
     /// {@return the first event, in the order of the key, that happened at or after a time} The

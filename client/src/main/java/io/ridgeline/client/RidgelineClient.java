@@ -48,9 +48,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -60,6 +62,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -135,6 +138,7 @@ public final class RidgelineClient implements AutoCloseable {
     private final ClusterIdentity cluster;
     private final EventLoopGroup group;
     private final ClientOptions options;
+    private final MetadataSource metadata;
     private final Nodes nodes;
     private final Watchdog watchdog;
     private final UnaryCalls unaryCalls;
@@ -151,7 +155,12 @@ public final class RidgelineClient implements AutoCloseable {
     private final TurnLocks<String> decisionTurns = new TurnLocks<>();
     private volatile InstantSource clock = InstantSource.system();
 
-    private RidgelineClient(List<String> servers, ClusterIdentity cluster, ClientOptions options) {
+    private RidgelineClient(
+            List<String> servers,
+            ClusterIdentity cluster,
+            ClientOptions options,
+            MetadataSource metadata) {
+        this.metadata = metadata;
         this.cluster = cluster;
         this.options = options;
         ThreadFactory threads = new DefaultThreadFactory("ridgeline-client", true);
@@ -305,6 +314,39 @@ public final class RidgelineClient implements AutoCloseable {
     /// @return the builder
     public <S> Aggregates.Builder<S> aggregates(S initial, BiFunction<S, RecordedEvent, S> evolve) {
         return new Aggregates.Builder<>(this, initial, evolve);
+    }
+
+    /// Runs commands on several aggregates as one [transaction][CommandTransaction]. Blocks. See
+    /// [#transaction(String, Consumer)] for the exceptions.
+    ///
+    /// @param body may run several times, so it must have no side effects
+    public CommandTransaction.Result transaction(Consumer<CommandTransaction> body) {
+        return new TransactionRun(this, null, body).run();
+    }
+
+    /// Runs commands on several aggregates as one [transaction][CommandTransaction] that takes
+    /// effect once, however often it is repeated. Blocks. A repeat returns the events of the first
+    /// attempt, even if its decisions differ.
+    ///
+    /// @param commandId unique among the transactions that load the same stream first, such as a
+    ///   request's `Idempotency-Key`
+    /// @param body may run several times, so it must have no side effects. An exception refuses the
+    ///   transaction, and is passed on
+    /// @throws VersionConflictException if other writers were faster at each attempt
+    /// @throws QueryConflictException likewise, for a query
+    /// @throws IndeterminateException if the transaction may have taken effect
+    public CommandTransaction.Result transaction(
+            String commandId, Consumer<CommandTransaction> body) {
+        return new TransactionRun(this, new CommandId(commandId, true), body).run();
+    }
+
+    /// {@return events with the fields of the [MetadataProvider], or of this thread's cause}
+    /// Commands and typed events get them without this call.
+    ///
+    /// @throws IllegalArgumentException if there are fields, and the metadata of an event is not a
+    ///   JSON object
+    public List<EventData> addMetadata(List<EventData> events) {
+        return events.stream().map(metadata.forCommand(AddedMetadata.NONE)::addTo).toList();
     }
 
     /// {@return an object that queries the events of a partition key, and runs decisions on them}
@@ -639,6 +681,10 @@ public final class RidgelineClient implements AutoCloseable {
         return options.observers();
     }
 
+    MetadataSource metadata() {
+        return metadata;
+    }
+
     boolean correlates() {
         return options.correlates();
     }
@@ -695,6 +741,8 @@ public final class RidgelineClient implements AutoCloseable {
         private Duration rebalancing = Duration.ofSeconds(5);
         private String userAgent = "ridgeline-java";
         private boolean correlates;
+        private @Nullable MetadataProvider provider;
+        private final Set<String> propagated = new HashSet<>();
         private boolean tls;
         private @Nullable Path authority;
         private List<X509Certificate> trusted = List.of();
@@ -833,6 +881,27 @@ public final class RidgelineClient implements AutoCloseable {
             return this;
         }
 
+        /// Sets the source of the metadata of commands, transactions and typed events, and of their
+        /// timers. By default, there is none.
+        public Builder metadata(MetadataProvider source) {
+            provider = source;
+            return this;
+        }
+
+        /// Chooses fields of the metadata that the effects of an event inherit, through groups,
+        /// processes and timers, and also in other applications. Each event with such a field gets
+        /// the tag `metadata.NAME` with its value, by which an erasure finds all copies. By
+        /// default, no field is chosen.
+        ///
+        /// @throws IllegalArgumentException if a name is [reserved][MetadataProvider#metadata]
+        public Builder propagate(String... fields) {
+            for (String name : fields) {
+                AddedMetadata.requireFieldName(name);
+                propagated.add(name);
+            }
+            return this;
+        }
+
         /// Sets the name of the program in the server's logs. The default is `ridgeline-java`.
         ///
         /// @param name the name
@@ -861,7 +930,8 @@ public final class RidgelineClient implements AutoCloseable {
                             userAgent,
                             ConnectionSecurity.of(tls, authority, trusted, certificate, key, token),
                             correlates,
-                            new Observers()));
+                            new Observers()),
+                    new MetadataSource(provider, Set.copyOf(propagated)));
         }
     }
 }

@@ -58,6 +58,11 @@ public sealed interface Source {
     /// @param partitionKey the partition key of the stream; empty if none is given, so that it is
     ///   the stream's name
     record OneStream(String stream, String partitionKey) implements Source {
+        /// {@return the same stream with a key that is not empty}
+        OneStream withEffectiveKey() {
+            return partitionKey.isEmpty() ? new OneStream(stream, stream) : this;
+        }
+
         /// Creates a source for one stream.
         ///
         /// @throws IllegalArgumentException if a name is not valid Unicode

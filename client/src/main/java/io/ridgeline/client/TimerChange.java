@@ -4,12 +4,14 @@ import com.google.protobuf.ByteString;
 import io.ridgeline.api.forms.Ids;
 import io.ridgeline.api.forms.Micros;
 import io.ridgeline.api.v1.NewTimer;
+import io.ridgeline.client.internal.MetadataFields;
 import io.ridgeline.client.internal.Utf8;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
@@ -127,6 +129,18 @@ public final class TimerChange {
     /// [Timers#resume]} Imports use this for the timers that they set.
     public TimerChange paused() {
         return with(it -> it.setPaused(true));
+    }
+
+    /// {@return a copy whose event has the fields of its command} Nodes add their default metadata
+    /// only to a timer without any, so this includes it.
+    TimerChange withAddedMetadata(AddedMetadata added) {
+        byte[] own = requireTimer().getMetadata().toByteArray();
+        if (own.length == 0) {
+            own = Utf8.encode(MetadataFields.prepend(Map.of("$timer", name), ""));
+        }
+        EventMetadata metadata = new EventMetadata(own, added);
+        return new TimerChange(name, id, timer, metadata.addTagsTo(tags))
+                .withMetadata(metadata.bytes());
     }
 
     private TimerChange with(UnaryOperator<NewTimer.Builder> change) {

@@ -78,6 +78,12 @@ final class TurnLocks<K> {
             }
         }
 
+        /// {@return whether it has got the turn of its only key without waiting}
+        boolean tryTake() {
+            await(Duration.ZERO);
+            return !held.isEmpty();
+        }
+
         /// {@return whether another command has ended its turn since this one joined}
         boolean followsAnother() {
             return endedTurns() != endedBefore;

@@ -4,6 +4,7 @@ import io.ridgeline.adapter.ApplicationProcesses;
 import io.ridgeline.adapter.ClientSettings;
 import io.ridgeline.adapter.GroupMembers;
 import io.ridgeline.adapter.local.LocalRidgeline;
+import io.ridgeline.client.MetadataProvider;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.typed.EventTypes;
 import io.ridgeline.client.typed.TypedClient;
@@ -17,9 +18,13 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Role;
+import org.springframework.core.Ordered;
+import org.springframework.core.annotation.Order;
+import org.springframework.core.env.Environment;
 
 /// Provides a [RidgelineClient] and a [TypedClient], unless the application has its own, and runs
 /// the handlers of consumer groups and the processes. With `ridgeline.local.enabled`, it also
@@ -70,6 +75,19 @@ public final class RidgelineAutoConfiguration {
     @ConditionalOnProperty("ridgeline.correlate")
     RidgelineClientCustomizer ridgelineCorrelation() {
         return RidgelineClient.Builder::correlate;
+    }
+
+    /// Runs first, so that the application's own customizers can replace the provider.
+    @Bean
+    @Order(Ordered.HIGHEST_PRECEDENCE)
+    RidgelineClientCustomizer ridgelineMetadata(
+            ObjectProvider<MetadataProvider> providers, Environment environment) {
+        return builder -> {
+            providers.ifAvailable(builder::metadata);
+            Binder.get(environment)
+                    .bind("ridgeline.propagate", String[].class)
+                    .ifBound(builder::propagate);
+        };
     }
 
     /// Lazy, so that an application without typed events needs no Jackson.

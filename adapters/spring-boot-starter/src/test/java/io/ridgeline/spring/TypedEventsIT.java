@@ -7,10 +7,12 @@ import io.ridgeline.adapter.group.ConsumerGroup;
 import io.ridgeline.adapter.testing.TestNode;
 import io.ridgeline.client.Correlation;
 import io.ridgeline.client.Delivery;
+import io.ridgeline.client.MetadataProvider;
 import io.ridgeline.client.Position;
 import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
+import io.ridgeline.client.Tag;
 import io.ridgeline.client.micrometer.ClientMetrics;
 import io.ridgeline.client.typed.EventTypes;
 import io.ridgeline.client.typed.TypedClient;
@@ -19,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -82,6 +85,17 @@ class TypedEventsIT {
                 .run(context ->
                         assertThat(lend(context, "two").dataText())
                                 .isEqualTo("{\"member-name\":\"ann\"}"));
+    }
+
+    @Test
+    void aBeanProvidesTheMetadata() {
+        runner.withBean(MetadataProvider.class, () -> () -> Map.of("user", "ann"))
+                .withPropertyValues("ridgeline.propagate=tenant,user")
+                .run(context -> {
+                    RecordedEvent lent = lend(context, "audited");
+                    assertThat(lent.metadataText()).isEqualTo("{\"user\":\"ann\"}");
+                    assertThat(lent.tags()).containsExactly(new Tag("metadata.user", "ann"));
+                });
     }
 
     @Test

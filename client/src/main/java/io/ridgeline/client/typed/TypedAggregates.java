@@ -8,6 +8,7 @@ import io.ridgeline.client.internal.Digests;
 import io.ridgeline.client.internal.ShapedCodec;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -133,18 +134,39 @@ public final class TypedAggregates<S, E> {
 
     private TypedResult<S, E> decoded(CommandResult<S> result) {
         return new TypedResult<>(
-                result.aggregate().state(), events.decodeAll(result.events()), result.append());
+                result.aggregate().state(),
+                events.decodeAll(result.events()),
+                result.append(),
+                result.isRepeat());
     }
 
     /// {@return a view of these aggregates that makes one command idempotent} The view shares the
     /// cache, and derives the ids of new events from the id of the command. The command can then be
     /// repeated after an [io.ridgeline.client.IndeterminateException] or a restart, and takes
-    /// effect once. A repeat succeeds with the latest state, even if its decision differs. By
-    /// default, commands have no id.
+    /// effect once. A repeat returns the events of the first attempt and the latest state, even if
+    /// its decision differs. By default, commands have no id.
     ///
     /// @param id unique among the commands on a stream, such as a request's `Idempotency-Key`
     public TypedAggregates<S, E> withCommandId(String id) {
         return new TypedAggregates<>(events, aggregates.withCommandId(id));
+    }
+
+    /// {@return a view of these aggregates whose commands add fields to the metadata of their
+    /// events and timers} They replace the fields with the same names from the
+    /// [io.ridgeline.client.MetadataProvider] or the cause.
+    ///
+    /// @throws IllegalArgumentException if a name begins with `$`, or is `traceparent` or
+    ///   `tracestate`
+    public TypedAggregates<S, E> withMetadata(Map<String, String> fields) {
+        return new TypedAggregates<>(events, aggregates.withMetadata(fields));
+    }
+
+    TypedEvents<E> events() {
+        return events;
+    }
+
+    Aggregates<S> plain() {
+        return aggregates;
     }
 
     /// Removes all states from the cache, so that the next commands read their streams again.

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
 
 /// A client whose events are records. Spring Boot and Quarkus provide one as a bean, with the
 /// application's mapper and its beans of [EventTypes]. Thread-safe.
@@ -93,6 +94,32 @@ public final class TypedClient {
     /// @throws IllegalArgumentException if the class belongs to no valid sealed hierarchy
     public TypedEvents<?> familyOf(Class<?> event) {
         return events(EventTypes.familyOf(event, this::isDeclared));
+    }
+
+    /// Runs commands on several aggregates as one [transaction][TypedTransaction]. Blocks. See
+    /// [#transaction(String, Consumer)] for the exceptions.
+    ///
+    /// @param body may run several times, so it must have no side effects
+    public TypedTransaction.Result transaction(Consumer<TypedTransaction> body) {
+        return new TypedTransaction.Result(
+                client.transaction(tx -> body.accept(new TypedTransaction(tx))));
+    }
+
+    /// Runs commands on several aggregates as one [transaction][TypedTransaction] that takes effect
+    /// once, however often it is repeated. Blocks. A repeat returns the events of the first
+    /// attempt, even if its decisions differ.
+    ///
+    /// @param commandId unique among the transactions that load the same stream first, such as a
+    ///   request's `Idempotency-Key`
+    /// @param body may run several times, so it must have no side effects. An exception refuses the
+    ///   transaction, and is passed on
+    /// @throws io.ridgeline.client.VersionConflictException if other writers were faster at each
+    ///   attempt
+    /// @throws io.ridgeline.client.QueryConflictException likewise, for a query
+    /// @throws io.ridgeline.client.IndeterminateException if the transaction may have taken effect
+    public TypedTransaction.Result transaction(String commandId, Consumer<TypedTransaction> body) {
+        return new TypedTransaction.Result(
+                client.transaction(commandId, tx -> body.accept(new TypedTransaction(tx))));
     }
 
     /// {@return the JSON mapping of this client}

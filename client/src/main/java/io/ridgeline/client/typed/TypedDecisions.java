@@ -4,6 +4,7 @@ import io.ridgeline.client.DecisionResult;
 import io.ridgeline.client.Decisions;
 import io.ridgeline.client.Query;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 
 /// Runs commands whose rules span several streams of a partition key, with events that are records.
@@ -61,7 +62,10 @@ public final class TypedDecisions<S, E> {
 
     private TypedResult<S, E> decoded(DecisionResult<S> result) {
         return new TypedResult<>(
-                result.state(), events.decodeAll(result.events()), result.append());
+                result.state(),
+                events.decodeAll(result.events()),
+                result.append(),
+                result.isRepeat());
     }
 
     /// {@return a copy that builds states from the remaining events, even if trimmed ones may have
@@ -81,12 +85,26 @@ public final class TypedDecisions<S, E> {
     /// {@return a copy that makes one command idempotent} The copy derives the ids of new events
     /// from the id of the command. The command can then be repeated after an
     /// [io.ridgeline.client.IndeterminateException] or a restart, and takes effect once. A repeat
-    /// succeeds with the latest state, even if its decision differs. By default, commands have no
-    /// id.
+    /// returns the events of the first attempt and the latest state, even if its decision differs.
+    /// By default, commands have no id.
     ///
     /// @param id unique among the commands on a stream, such as a request's `Idempotency-Key`
     public TypedDecisions<S, E> withCommandId(String id) {
         return new TypedDecisions<>(events, decisions.withCommandId(id));
+    }
+
+    /// {@return a copy whose commands add fields to the metadata of their events and timers} They
+    /// replace the fields with the same names from the [io.ridgeline.client.MetadataProvider] or
+    /// the cause.
+    ///
+    /// @throws IllegalArgumentException if a name begins with `$`, or is `traceparent` or
+    ///   `tracestate`
+    public TypedDecisions<S, E> withMetadata(Map<String, String> fields) {
+        return new TypedDecisions<>(events, decisions.withMetadata(fields));
+    }
+
+    Decisions<S> plain() {
+        return decisions;
     }
 
     /// {@return a copy that sets how many times a command tries to append before it fails with a

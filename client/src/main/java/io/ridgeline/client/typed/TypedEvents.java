@@ -66,7 +66,7 @@ public final class TypedEvents<E> {
     ///   it is read back
     public Append append(String stream, List<? extends E> events) {
         Append append = client.append(stream);
-        events.forEach(event -> append.event(encode(event)));
+        client.addMetadata(encodeAll(events)).forEach(append::event);
         return append;
     }
 
@@ -126,11 +126,16 @@ public final class TypedEvents<E> {
     }
 
     /// {@return an event with a new id, and the type, schema, tags and JSON of a record} Its
-    /// metadata has this thread's [cause and trace context][Correlation].
+    /// metadata has this thread's [cause and trace context][Correlation], and the fields of the
+    /// [io.ridgeline.client.MetadataProvider].
     ///
     /// @throws EventMappingException if the record cannot be written, or would lose data when it is
     ///   read back
     public EventData encode(E event) {
+        return client.addMetadata(List.of(encodeWithCause(event))).get(0);
+    }
+
+    private EventData encodeWithCause(E event) {
         RecordType type = types.typeOf(event);
         EventData encoded =
                 EventData.of(type.name(), "", codec.write(event)).withSchemaId(type.schema());
@@ -155,7 +160,7 @@ public final class TypedEvents<E> {
     }
 
     List<EventData> encodeAll(List<? extends E> events) {
-        return events.stream().map(this::encode).toList();
+        return events.stream().map(this::encodeWithCause).toList();
     }
 
     /// {@return the record of a stored event} It is empty for an [ignored][EventTypes#ignoring]

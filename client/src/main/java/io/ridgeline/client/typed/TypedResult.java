@@ -10,11 +10,13 @@ import java.util.Optional;
 /// @param <S> the type of the state
 /// @param <E> the sealed interface of the events
 /// @param state the state after the command
-/// @param events the events that the command has appended. There are none if it decided on none,
-///   and may be none if it repeats a command with the same id
-/// @param append the result of the append; empty if the command has appended nothing, and knows no
-///   result of an earlier attempt
-public record TypedResult<S, E>(S state, List<E> events, Optional<AppendResult> append) {
+/// @param events the events that the command has stored. For a repeat, they are those of its first
+///   attempt, unless these are trimmed
+/// @param append the result of the append, whose position others can wait for; empty if the command
+///   has appended nothing, and knows no result of an earlier attempt
+/// @param isRepeat whether an earlier attempt with the same command id has taken effect
+public record TypedResult<S, E>(
+        S state, List<E> events, Optional<AppendResult> append, boolean isRepeat) {
     /// Creates a result with an unmodifiable copy of the list.
     public TypedResult {
         events = List.copyOf(events);

@@ -33,7 +33,6 @@ import io.ridgeline.it.process.Node;
 import io.ridgeline.it.process.TestEnvironment;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
@@ -240,7 +239,9 @@ class TypedEventsIT {
                                 seats("once")
                                         .withCommandId("1")
                                         .execute(Query.all(), "once", refuse)))
-                .containsOnly(new TypedResult<>(1, List.of(), Optional.empty()));
+                .allMatch(TypedResult::isRepeat)
+                .allMatch(result -> result.state() == 1)
+                .allMatch(result -> result.events().equals(List.of(new Welcomed(1))));
         assertThatThrownBy(() -> counts.withCommandId("2").execute("once", refuse))
                 .hasMessage("done already");
     }

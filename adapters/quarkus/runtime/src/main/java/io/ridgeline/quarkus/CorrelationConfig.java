@@ -5,6 +5,8 @@ import io.quarkus.runtime.annotations.ConfigRoot;
 import io.smallrye.config.ConfigMapping;
 import io.smallrye.config.WithConverter;
 import io.smallrye.config.WithDefault;
+import java.util.List;
+import java.util.Optional;
 
 /** The causes and trace contexts of events. */
 @ConfigMapping(prefix = "quarkus.ridgeline")
@@ -17,4 +19,7 @@ public interface CorrelationConfig {
     @WithDefault("false")
     @WithConverter(SwitchConverter.class)
     boolean correlate();
+
+    /** The fields of the metadata that the effects of an event inherit. */
+    Optional<List<String>> propagate();
 }

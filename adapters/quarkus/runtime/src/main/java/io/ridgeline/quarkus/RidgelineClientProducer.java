@@ -5,6 +5,7 @@ import io.quarkus.arc.DefaultBean;
 import io.quarkus.runtime.StartupEvent;
 import io.quarkus.runtime.configuration.ConfigurationException;
 import io.ridgeline.adapter.ClientSettings;
+import io.ridgeline.client.MetadataProvider;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.typed.EventTypes;
 import io.ridgeline.client.typed.JsonMapping;
@@ -23,7 +24,10 @@ public final class RidgelineClientProducer {
     @Produces
     @Singleton
     @DefaultBean
-    RidgelineClient client(RidgelineClientConfig config, CorrelationConfig correlation) {
+    RidgelineClient client(
+            RidgelineClientConfig config,
+            CorrelationConfig correlation,
+            Instance<MetadataProvider> providers) {
         String servers =
                 config.servers()
                         .orElseThrow(() ->
@@ -42,6 +46,10 @@ public final class RidgelineClientProducer {
                                         tls.certificate().orElse(null),
                                         tls.key().orElse(null)))
                         .toBuilder();
+        if (!providers.isUnsatisfied()) {
+            builder.metadata(providers.get());
+        }
+        correlation.propagate().orElse(List.of()).forEach(builder::propagate);
         return (correlation.correlate() ? builder.correlate() : builder).build();
     }
 

@@ -9,16 +9,20 @@ import io.ridgeline.adapter.process.OnTimer;
 import io.ridgeline.adapter.process.ProcessManager;
 import io.ridgeline.adapter.process.Processes;
 import io.ridgeline.client.EventData;
+import io.ridgeline.client.MetadataProvider;
 import io.ridgeline.client.Position;
 import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
+import io.ridgeline.client.Tag;
 import io.ridgeline.client.process.ProcessState;
 import io.ridgeline.client.typed.Changes;
 import io.ridgeline.client.typed.TypedTimer;
 import jakarta.inject.Inject;
+import jakarta.inject.Singleton;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -30,7 +34,8 @@ class ProcessesIT {
     static final QuarkusUnitTest APPLICATION =
             new QuarkusUnitTest()
                     .withEmptyApplication()
-                    .overrideConfigKey("quarkus.http.test-port", "0");
+                    .overrideConfigKey("quarkus.http.test-port", "0")
+                    .overrideConfigKey("quarkus.ridgeline.propagate", "user");
 
     @Inject RidgelineClient client;
     @Inject Processes processes;
@@ -91,6 +96,24 @@ class ProcessesIT {
                     .event(EventData.json(type, "{}").withId(recorded.id()))
                     .send();
         }
+    }
+
+    @Singleton
+    static class Users implements MetadataProvider {
+        @Override
+        public Map<String, String> metadata() {
+            return Map.of("user", "ann");
+        }
+    }
+
+    @Test
+    void aBeanProvidesTheMetadata() {
+        client.aggregates(0, (count, event) -> count)
+                .build()
+                .execute("audited", count -> List.of(EventData.json("Changed", "{}")));
+
+        assertThat(client.read(Source.stream("audited")).first().orElseThrow().tags())
+                .containsExactly(new Tag("metadata.user", "ann"));
     }
 
     private static List<String> types(RidgelineClient client, String stream) {

@@ -1,0 +1,248 @@
+package io.ridgeline.client;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
+
+/// Collects the loads and decisions of one run of a transaction's body, and turns them into one
+/// append for each partition key. For one thread.
+final class TransactionAttempt {
+    private final RidgelineClient client;
+    private final TransactionTurns turns;
+    private final Thread thread = Thread.currentThread();
+    private final Map<String, Append> parts = new LinkedHashMap<>();
+    private final Map<Source.OneStream, Long> nextVersions = new LinkedHashMap<>();
+    private final Map<List<Object>, Loaded<?>> loaded = new LinkedHashMap<>();
+    private final List<BooleanSupplier> areUnchanged = new ArrayList<>();
+    private final List<NewEvent> events = new ArrayList<>();
+
+    /// By stream and name. The last change of a timer counts.
+    private final Map<List<Object>, NewTimer> timers = new LinkedHashMap<>();
+
+    private AddedMetadata metadata;
+    private String firstLoad = "";
+    private boolean isOpen = true;
+
+    private record NewEvent(
+            Source.OneStream stream, EventData data, RecordedEvent unsent, AddedMetadata own) {}
+
+    private record NewTimer(Source.OneStream stream, TimerChange change, AddedMetadata own) {}
+
+    /// An aggregate, with the state after the first events of this attempt.
+    private final class Loaded<S> {
+        final Aggregates<S> aggregates;
+        final Source.OneStream source;
+        final KnownAggregate<S> seen;
+        S state;
+        int appliedEvents;
+
+        Loaded(Aggregates<S> aggregates, Source.OneStream source) {
+            this.aggregates = aggregates;
+            this.source = source;
+            seen = aggregates.states().load(source);
+            state = seen.state();
+        }
+
+        S state() {
+            Source.OneStream stream = source.withEffectiveKey();
+            for (; appliedEvents < events.size(); appliedEvents++) {
+                NewEvent event = events.get(appliedEvents);
+                if (event.stream.equals(stream)) {
+                    state = aggregates.evolve().apply(state, event.unsent);
+                }
+            }
+            return state;
+        }
+
+        void cache(List<RecordedEvent> stored) {
+            Source.OneStream stream = source.withEffectiveKey();
+            List<RecordedEvent> own =
+                    stored.stream()
+                            .filter(event -> event.stream().equals(stream.stream()))
+                            .filter(event -> event.partitionKey().equals(stream.partitionKey()))
+                            .toList();
+            if (!own.isEmpty() && own.get(0).version() == seen.version() + 1) {
+                S after = seen.state();
+                for (RecordedEvent event : own) {
+                    after = aggregates.evolve().apply(after, event);
+                }
+                aggregates.states().appended(source, seen, after, own);
+            }
+        }
+    }
+
+    /// @param metadata that of the provider and the cause
+    TransactionAttempt(RidgelineClient client, TransactionTurns turns, AddedMetadata metadata) {
+        this.client = client;
+        this.turns = turns;
+        this.metadata = metadata;
+    }
+
+    <S> S execute(
+            Aggregates<S> aggregates,
+            Source.OneStream source,
+            Function<S, EventsAndTimers> decide) {
+        requireUsable(aggregates.client());
+        if (aggregates.options().id() != null) {
+            throw new IllegalArgumentException(
+                    "aggregates with a command id cannot join a transaction; give the id to the transaction");
+        }
+        Loaded<S> aggregate = load(aggregates, source);
+        Source.OneStream stream = source.withEffectiveKey();
+        EventsAndTimers decided = decide.apply(aggregate.state());
+        // Nothing is added unless all events can be applied.
+        S state = aggregate.state();
+        AddedMetadata own = aggregates.options().metadata();
+        long version = nextVersions.getOrDefault(stream, 0L);
+        List<NewEvent> added = new ArrayList<>();
+        for (EventData event : decided.events()) {
+            EventData timed = AppendedEvents.timed(own.orElse(metadata).addTo(event), client.now());
+            RecordedEvent unsent = AppendedEvents.unsent(stream, timed, version++);
+            state = aggregates.evolve().apply(state, unsent);
+            added.add(new NewEvent(stream, timed, unsent, own));
+        }
+        events.addAll(added);
+        nextVersions.put(stream, version);
+        aggregate.state = state;
+        aggregate.appliedEvents = events.size();
+        for (TimerChange timer : decided.timers()) {
+            timers.put(List.of(stream, timer.name()), new NewTimer(stream, timer, own));
+        }
+        return state;
+    }
+
+    @SuppressWarnings("unchecked") // Each is stored under its own kind of state.
+    private <S> Loaded<S> load(Aggregates<S> aggregates, Source.OneStream source) {
+        Source.OneStream stream = source.withEffectiveKey();
+        List<Object> name = List.of(aggregates.states(), stream);
+        Loaded<S> known = (Loaded<S>) loaded.get(name);
+        if (known != null) {
+            return known;
+        }
+        Append part = partOf(stream.partitionKey(), stream.stream());
+        turns.take(aggregates.turns(), source);
+        Loaded<S> aggregate = new Loaded<>(aggregates, source);
+        KnownAggregate<S> seen = aggregate.seen;
+        loaded.put(name, aggregate);
+        areUnchanged.add(() -> aggregates.states().latest(source, seen).hasSameEvents(seen));
+        if (nextVersions.putIfAbsent(stream, seen.version() + 1) == null) {
+            part.stream(stream.stream()).expect(Expect.version(seen.version()));
+        }
+        return aggregate;
+    }
+
+    <S> S load(QueryStates<S> states, Query query) {
+        requireUsable(states.client());
+        Append part = partOf(states.partitionKey(), states.partitionKey());
+        QueryStates.Seen<S> seen = states.load(query, true);
+        areUnchanged.add(() -> states.catchUp(query, seen, true).matches() == seen.matches());
+        part.expectNone(query, seen.position());
+        S state = seen.state();
+        for (NewEvent event : events) {
+            if (event.stream.partitionKey().equals(states.partitionKey())
+                    && query.matches(event.data.type(), event.data.tags())) {
+                state = states.evolve().apply(state, event.unsent);
+            }
+        }
+        return state;
+    }
+
+    private Append partOf(String partitionKey, String stream) {
+        if (firstLoad.isEmpty()) {
+            firstLoad = partitionKey + "\n" + stream;
+        }
+        return parts.computeIfAbsent(partitionKey, key -> client.append(stream).partitionKey(key));
+    }
+
+    void addMetadata(Map<String, String> fields) {
+        requireUsable(client);
+        metadata =
+                AddedMetadata.of(fields, Set.of()).orElse(metadata).orElse(Correlation.current());
+    }
+
+    private void requireUsable(RidgelineClient owner) {
+        if (Thread.currentThread() != thread || !isOpen) {
+            throw new IllegalStateException(
+                    "a transaction can be used only in its body, and on the thread of the body");
+        } else if (owner != client) {
+            throw new IllegalArgumentException(
+                    "the aggregates or decisions belong to another client than the transaction");
+        }
+    }
+
+    void close() {
+        isOpen = false;
+    }
+
+    /// {@return the key and the stream that the body has loaded first; empty for none}
+    String firstLoad() {
+        return firstLoad;
+    }
+
+    /// {@return the streams that the body has loaded, with their effective keys}
+    Set<Source.OneStream> streams() {
+        return nextVersions.keySet();
+    }
+
+    /// {@return the key of the first event, or else of the first timer; null if there is neither}
+    @Nullable String firstKey() {
+        if (!events.isEmpty()) {
+            return events.get(0).stream.partitionKey();
+        }
+        return timers.isEmpty() ? null : timers.values().iterator().next().stream.partitionKey();
+    }
+
+    /// {@return whether all loaded states were the latest at one moment}
+    boolean isConsistent() {
+        return areUnchanged.size() < 2
+                || areUnchanged.stream().allMatch(BooleanSupplier::getAsBoolean);
+    }
+
+    /// Sends the events and timers. Call it once.
+    ///
+    /// @param ids returns the id for a place in the transaction; null if it has no id
+    CommandTransaction.Result commit(@Nullable IntFunction<UUID> ids) {
+        List<UUID> order = new ArrayList<>();
+        for (NewEvent event : events) {
+            EventData data = event.own.orElse(metadata).addTo(event.data);
+            data = ids == null ? data : data.withId(ids.apply(order.size()));
+            order.add(data.id());
+            appendTo(event.stream).event(data);
+        }
+        int place = 0;
+        for (NewTimer timer : timers.values()) {
+            // Beside events, the ids of timers follow from the first one.
+            TimerChange change =
+                    ids == null || !events.isEmpty()
+                            ? timer.change
+                            : timer.change.withId(ids.apply(place++));
+            appendTo(timer.stream).timer(change, timer.own.orElse(metadata));
+        }
+        // A load that has failed leaves a part without a condition.
+        Append[] all = parts.values().stream().filter(Append::hasContent).toArray(Append[]::new);
+        List<AppendResult> results =
+                all.length == 1 ? List.of(all[0].send()) : client.appendAcross(all).send().parts();
+        Map<UUID, RecordedEvent> byId = new LinkedHashMap<>();
+        results.forEach(
+                result -> AppendedEvents.of(result).forEach(event -> byId.put(event.id(), event)));
+        List<RecordedEvent> stored =
+                order.stream().filter(byId::containsKey).map(byId::get).toList();
+        boolean isRepeat = results.stream().anyMatch(AppendResult::isDuplicate);
+        if (!isRepeat) {
+            loaded.values().forEach(aggregate -> aggregate.cache(stored));
+        }
+        return new CommandTransaction.Result(
+                stored, AppendedEvents.positionOf(client, stored), isRepeat);
+    }
+
+    private Append appendTo(Source.OneStream stream) {
+        return partOf(stream.partitionKey(), stream.stream()).stream(stream.stream());
+    }
+}

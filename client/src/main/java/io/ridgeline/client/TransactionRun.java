@@ -1,0 +1,135 @@
+package io.ridgeline.client;
+
+import java.util.List;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
+
+/// Runs the body of a [CommandTransaction] until it commits, is refused, or turns out to be a
+/// repeat.
+final class TransactionRun {
+    private static final ThreadLocal<Boolean> IS_RUNNING = ThreadLocal.withInitial(() -> false);
+
+    /// A body that names other aggregates each time could miss turns for ever.
+    private static final int RESTARTS_MAX = 3;
+
+    private static final ConflictRetries RETRIES = ConflictRetries.DEFAULT;
+
+    private final RidgelineClient client;
+    private final @Nullable CommandId id;
+    private final Consumer<CommandTransaction> body;
+
+    TransactionRun(
+            RidgelineClient client, @Nullable CommandId id, Consumer<CommandTransaction> body) {
+        this.client = client;
+        this.id = id;
+        this.body = body;
+    }
+
+    static boolean isRunning() {
+        return IS_RUNNING.get();
+    }
+
+    static void requireNone() {
+        if (isRunning()) {
+            throw new IllegalStateException(
+                    "a command inside a transaction would commit by itself, and again at each attempt; call execute on the transaction instead");
+        }
+    }
+
+    CommandTransaction.Result run() {
+        requireNone();
+        AddedMetadata metadata = client.metadata().forCommand(AddedMetadata.NONE);
+        try (TransactionTurns turns = new TransactionTurns(client.timeout())) {
+            int restarts = 0;
+            for (int count = 1; ; turns.takeAll()) {
+                TransactionAttempt attempt = new TransactionAttempt(client, turns, metadata);
+                RuntimeException refusal = runBody(attempt);
+                if (turns.hasMissed() && restarts++ < RESTARTS_MAX) {
+                    continue;
+                }
+                if (refusal == null && attempt.firstKey() != null) {
+                    try {
+                        return commit(attempt);
+                    } catch (VersionConflictException | QueryConflictException e) {
+                        if (e.outcome() == Outcome.UNKNOWN) {
+                            throw e;
+                        }
+                        RETRIES.after(e, count++);
+                    }
+                } else if (count++ == RETRIES.attemptsMax() || attempt.isConsistent()) {
+                    return withoutCommit(attempt, refusal);
+                }
+            }
+        }
+    }
+
+    private @Nullable RuntimeException runBody(TransactionAttempt attempt) {
+        IS_RUNNING.set(true);
+        try {
+            body.accept(new CommandTransaction(attempt));
+            return null;
+        } catch (RidgelineException e) {
+            throw e;
+        } catch (RuntimeException e) {
+            return e;
+        } finally {
+            IS_RUNNING.set(false);
+            attempt.close();
+        }
+    }
+
+    private CommandTransaction.Result commit(TransactionAttempt attempt) {
+        if (id == null) {
+            CommandTransaction.Result result = attempt.commit(null);
+            // The client itself may have sent the append twice.
+            return new CommandTransaction.Result(result.events(), result.position(), false);
+        }
+        IntFunction<UUID> ids = id.ofTransaction(attempt.firstLoad());
+        // Ids are unique only within a key, and an earlier attempt may have begun with another one.
+        boolean isRepeat =
+                attempt.streams().stream()
+                        .map(Source.OneStream::partitionKey)
+                        .distinct()
+                        .filter(key -> !key.equals(attempt.firstKey()))
+                        .map(key -> client.getAsync(ids.apply(0), key))
+                        .toList()
+                        .stream()
+                        .anyMatch(lookup -> RidgelineClient.await(lookup).isPresent());
+        if (!isRepeat) {
+            try {
+                CommandTransaction.Result result = attempt.commit(ids);
+                if (!result.isRepeat()) {
+                    return result;
+                }
+            } catch (EventIdConflictException e) {
+                // An earlier attempt has taken effect with other events.
+            }
+        }
+        return repeatOf(CommandId.storedEvents(client, ids, ""));
+    }
+
+    /// A repeat decides on later states than the first attempt, and may find nothing to do.
+    private CommandTransaction.Result withoutCommit(
+            TransactionAttempt attempt, @Nullable RuntimeException refusal) {
+        if (id != null && !attempt.firstLoad().isEmpty()) {
+            IntFunction<UUID> ids = id.ofTransaction(attempt.firstLoad());
+            List<RecordedEvent> stored = CommandId.storedEvents(client, ids, "");
+            if (!stored.isEmpty()
+                    || attempt.streams().stream()
+                            .anyMatch(stream -> id.isTakenUnseen(client, stream, ids.apply(0)))) {
+                return repeatOf(stored);
+            }
+        }
+        if (refusal != null) {
+            throw refusal;
+        }
+        return new CommandTransaction.Result(List.of(), Position.START, false);
+    }
+
+    private CommandTransaction.Result repeatOf(List<RecordedEvent> stored) {
+        return new CommandTransaction.Result(
+                stored, AppendedEvents.positionOf(client, stored), true);
+    }
+}
