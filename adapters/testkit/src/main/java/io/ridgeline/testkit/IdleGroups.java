@@ -3,6 +3,7 @@ package io.ridgeline.testkit;
 import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.GroupStatus;
 import io.ridgeline.client.ParkedStream;
+import io.ridgeline.client.PendingTimer;
 import io.ridgeline.client.Position;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.RidgelineException;
@@ -12,6 +13,7 @@ import io.ridgeline.client.projection.ReadModel;
 import io.ridgeline.testkit.internal.Deadline;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /// One wait until all groups are idle. They are idle once each has handled all events, and the
 /// store has not grown meanwhile.
@@ -58,6 +60,14 @@ final class IdleGroups {
                 obstacle = "group " + group.name() + " is retrying parked events";
                 return false;
             }
+        }
+        Optional<PendingTimer> due =
+                client.timers().list().onlyDue().stream().filter(it -> !it.isPaused()).findAny();
+        if (due.isPresent()) {
+            obstacle =
+                    "timer %s of stream %s is due, but has not fired"
+                            .formatted(due.get().name(), due.get().stream());
+            return false;
         }
         obstacle = "events are still being appended";
         return end.equals(client.end(Source.all()));

@@ -127,8 +127,8 @@ public final class TestStore implements AutoCloseable {
     }
 
     /// Waits until every consumer group has handled all its events, including those that handlers
-    /// append meanwhile, and the projections of all attached clients are ready. It knows nothing of
-    /// plain subscriptions, or of work that a handler leaves to another thread.
+    /// append meanwhile, no timer is due, and the projections of all attached clients are ready. It
+    /// knows nothing of plain subscriptions, or of work that a handler leaves to another thread.
     ///
     /// @throws AssertionError at once if a group has parked an event, is paused or has stopped, and
     ///   after the timeout if one is still behind. The message names the group and the cause

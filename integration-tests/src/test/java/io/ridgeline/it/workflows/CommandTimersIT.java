@@ -102,6 +102,16 @@ class CommandTimersIT {
     }
 
     @Test
+    void theStoreIsNotIdleWhileATimerIsDue() {
+        Instant past = store.clock().instant().minus(MONTH);
+        for (int count = 1; count <= 10; count++) {
+            client.append("overdue").timer("late", past, "Due").send();
+            store.awaitIdle();
+            assertThat(read("overdue")).hasSize(count);
+        }
+    }
+
+    @Test
     void aRepeatedAppendWithOnlyATimerNeverArmsItAgain() {
         TimerChange timer = TimerChange.after("only", MONTH, "Due");
         Append append = client.append("alone").timer(timer);
