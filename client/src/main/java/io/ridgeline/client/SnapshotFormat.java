@@ -4,17 +4,20 @@ import com.google.gson.JsonObject;
 import io.ridgeline.api.forms.ReservedNames;
 import io.ridgeline.client.KnownAggregate.LastEvent;
 import io.ridgeline.client.KnownAggregate.Revision;
+import io.ridgeline.client.internal.ClassFiles;
 import io.ridgeline.client.internal.MetadataFields;
 import io.ridgeline.client.internal.ShapedCodec;
 import io.ridgeline.client.internal.StateDescription;
 import io.ridgeline.client.internal.TypedFold;
 import java.nio.ByteBuffer;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Converts a state to the event of its snapshot, and back. The metadata names everything that the
 /// state depends on, so that a reader can tell whether it would build the same one.
@@ -32,6 +35,7 @@ record SnapshotFormat<S>(
     private static final String SHAPE = "shape";
     private static final String STATE = "state";
     private static final String INITIAL_STATE = "initialState";
+    private static final String CODE = "code";
 
     /// Followed by the type of some events of the state.
     private static final String TYPE_PREFIX = "type:";
@@ -52,6 +56,10 @@ record SnapshotFormat<S>(
         fields.addProperty(INITIAL_STATE, StateDescription.of(initial).digest());
         if (codec instanceof ShapedCodec<S> shaped) {
             fields.addProperty(SHAPE, shaped.shape());
+        }
+        String code = codeOf(known.state());
+        if (!code.isEmpty()) {
+            fields.addProperty(CODE, code);
         }
         known.types().stream()
                 .sorted()
@@ -87,6 +95,10 @@ record SnapshotFormat<S>(
         byte[] bytes = new byte[data.remaining()];
         data.get(bytes);
         S state = codec.decode(bytes);
+        String code = codeOf(state);
+        if (!code.isEmpty() && !code.equals(fields.get(CODE))) {
+            return Optional.empty();
+        }
         if (!StateDescription.of(state).digest().equals(fields.get(STATE))) {
             throw new IllegalStateException(
                     "it decodes to another state than when it was stored, so its classes or its encoding have changed");
@@ -102,6 +114,15 @@ record SnapshotFormat<S>(
                         types,
                         false,
                         KnownAggregate.UNCONFIRMED));
+    }
+
+    /// {@return the digests of the code of a state and the initial one; empty if that is unknown}
+    private String codeOf(S state) {
+        return Stream.of(initial, state)
+                .filter(Objects::nonNull)
+                .map(each -> ClassFiles.digestOf(each.getClass()))
+                .distinct()
+                .collect(Collectors.joining());
     }
 
     private String signatureOf(String type) {

@@ -127,6 +127,30 @@ class KotlinEventsIT {
       .hasMessageContaining("lacks [/rooms]")
   }
 
+  data class Charged(
+    val order: String,
+    val cents: Long = 0,
+  )
+
+  @ParameterizedTest
+  @ValueSource(ints = [2, 3])
+  fun aDefaultValueHidesNeitherARenamingNorANull(
+    jackson: Int,
+    client: RidgelineClient,
+  ) {
+    listOf("", ""","amount":25""", ""","cents":null""").forEach {
+      client.append("order-1").event("Charged", """{"order":"o1"$it}""").send()
+    }
+    val events = typed(client, jackson).events(Charged::class.java)
+    val stored = client.read(Source.stream("order-1")).stream().toList()
+
+    assertThat(events.decode(stored[0])).contains(Charged("o1"))
+    assertThatThrownBy { events.decode(stored[1]) }
+      .hasMessageContaining("has [amount], but not [cents]")
+    assertThatThrownBy { events.decode(stored[2]) }
+      .hasMessageContaining("null does not fit the type long")
+  }
+
   class Handlers {
     val seen = CopyOnWriteArrayList<String>()
 

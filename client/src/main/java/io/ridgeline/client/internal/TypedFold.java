@@ -1,6 +1,7 @@
 package io.ridgeline.client.internal;
 
 import io.ridgeline.client.EventData;
+import io.ridgeline.client.Query;
 import io.ridgeline.client.RecordedEvent;
 import java.util.function.BiFunction;
 
@@ -11,6 +12,11 @@ import java.util.function.BiFunction;
 public interface TypedFold<S> extends BiFunction<S, RecordedEvent, S> {
     /// {@return the state after an event that is not stored yet}
     S applyUnsent(S state, EventData event);
+
+    /// Throws unless the records can build a right state from the matches of a query. May block.
+    ///
+    /// @param stream the stream that the command appends to; empty for a load
+    void checkQuery(Query query, String stream);
 
     /// {@return whether an event has a newer schema than its record knows}
     boolean isNewer(RecordedEvent event);

@@ -2,17 +2,23 @@ package io.ridgeline.client.testing;
 
 import io.ridgeline.client.Query;
 import io.ridgeline.client.Tag;
+import io.ridgeline.client.internal.StateDescription;
 import io.ridgeline.client.typed.Changes;
 import io.ridgeline.client.typed.EventTypes;
+import io.ridgeline.client.typed.JsonMapping;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /// Tests a decision without a server: given these events, when this command, then those events. It
-/// throws [AssertionError], so it suits any test framework. Immutable.
+/// throws [AssertionError], so it suits any test framework. As in production, states are built from
+/// the JSON of the events, and an event that cannot be stored is an
+/// [io.ridgeline.client.typed.EventMappingException]. Immutable.
 ///
 /// ```java
 /// var carts = DecisionFixture.of(CartEvent.class, Cart.EMPTY, Cart::apply);
@@ -29,6 +35,10 @@ public final class DecisionFixture<S, E> {
     private final BiFunction<S, E, S> evolve;
     private final List<Happened<E>> given;
     private final VirtualTimers<E> timers;
+    private final VirtualStore store;
+
+    /// Null unless the states must survive their JSON.
+    private final @Nullable Class<S> snapshots;
 
     private record Happened<T>(T event, List<Tag> tags) {}
 
@@ -37,12 +47,16 @@ public final class DecisionFixture<S, E> {
             S initial,
             BiFunction<S, E, S> evolve,
             List<Happened<E>> given,
-            VirtualTimers<E> timers) {
+            VirtualTimers<E> timers,
+            VirtualStore store,
+            @Nullable Class<S> snapshots) {
         this.types = types;
         this.initial = initial;
         this.evolve = evolve;
         this.given = given;
         this.timers = timers;
+        this.store = store;
+        this.snapshots = snapshots;
     }
 
     /// {@return a fixture without events, whose clock is fixed at the current time}
@@ -53,7 +67,29 @@ public final class DecisionFixture<S, E> {
     public static <S, E> DecisionFixture<S, E> of(
             Class<E> sealed, S initial, BiFunction<S, E, S> evolve) {
         return new DecisionFixture<>(
-                EventTypes.of(sealed), initial, evolve, List.of(), VirtualTimers.none());
+                EventTypes.of(sealed),
+                initial,
+                evolve,
+                List.of(),
+                VirtualTimers.none(),
+                VirtualStore.DEFAULT,
+                null);
+    }
+
+    /// {@return a copy that converts events with the given JSON mapping, such as the application's
+    /// own} Without one, a fixture uses the [default
+    /// mapping][io.ridgeline.client.typed.TypedClient#defaultMapping].
+    public DecisionFixture<S, E> withMapping(JsonMapping mapping) {
+        return new DecisionFixture<>(
+                types, initial, evolve, given, timers, new VirtualStore(mapping), snapshots);
+    }
+
+    /// {@return a copy that also checks that each state survives its JSON, as snapshots and folds
+    /// require} One that does not is an [IllegalStateException].
+    ///
+    /// @param state the class of the state
+    public DecisionFixture<S, E> withSnapshots(Class<S> state) {
+        return new DecisionFixture<>(types, initial, evolve, given, timers, store, state);
     }
 
     /// {@return a copy whose clock is set to the given time} Setting the clock fires no timer.
@@ -68,14 +104,14 @@ public final class DecisionFixture<S, E> {
         for (E event : events) {
             more.add(event);
         }
-        return with(tagged(more), timers);
+        return with(stored(Changes.ofAll(more)), timers);
     }
 
     /// {@return a copy in which a command has run, with the events and the timers that it has
     /// returned} The command decides on the state after all earlier events.
     public DecisionFixture<S, E> givenCommand(Function<S, Changes<E>> decide) {
         Changes<E> decided = decide.apply(state(Query.all()));
-        return with(tagged(decided.events()), timers.changed(decided.timers()));
+        return with(stored(decided), timers.changed(decided.timers()));
     }
 
     /// {@return a copy in which time has passed, with the events of the timers that were due}
@@ -124,7 +160,7 @@ public final class DecisionFixture<S, E> {
             return DecisionOutcome.refused(before, refusal);
         }
         return DecisionOutcome.of(
-                after(before, tagged(decided.events()), query),
+                after(before, stored(decided), query),
                 decided.events(),
                 decided.timers(),
                 timers.changed(decided.timers()).names());
@@ -146,11 +182,14 @@ public final class DecisionFixture<S, E> {
     private DecisionFixture<S, E> with(List<Happened<E>> more, VirtualTimers<E> changed) {
         List<Happened<E>> all = new ArrayList<>(given);
         all.addAll(more);
-        return new DecisionFixture<>(types, initial, evolve, all, changed);
+        return new DecisionFixture<>(types, initial, evolve, all, changed, store, snapshots);
     }
 
-    private List<Happened<E>> tagged(List<E> events) {
-        return events.stream().map(event -> new Happened<>(event, types.tagsOf(event))).toList();
+    private List<Happened<E>> stored(Changes<E> changes) {
+        List<E> read = types.readBack(changes, store.json());
+        return IntStream.range(0, read.size())
+                .mapToObj(i -> new Happened<>(read.get(i), types.tagsOf(changes.events().get(i))))
+                .toList();
     }
 
     private S state(Query query) {
@@ -162,6 +201,10 @@ public final class DecisionFixture<S, E> {
         for (Happened<E> each : events) {
             if (query.matches(types.nameOf(each.event()), each.tags())) {
                 state = evolve.apply(state, each.event());
+                if (snapshots != null) {
+                    StateDescription.requireSame(
+                            state, store.json().read(store.json().write(state), snapshots));
+                }
             }
         }
         return state;

@@ -3,6 +3,9 @@ package io.ridgeline.client.testing;
 import io.ridgeline.client.process.ProcessDefinition;
 import io.ridgeline.client.process.ProcessState;
 import io.ridgeline.client.typed.Changes;
+import io.ridgeline.client.typed.EventMappingException;
+import io.ridgeline.client.typed.EventTypes;
+import io.ridgeline.client.typed.JsonMapping;
 import io.ridgeline.client.typed.TypedTimer;
 import java.time.Duration;
 import java.time.Instant;
@@ -12,7 +15,8 @@ import java.util.function.Consumer;
 
 /// Tests one instance of a process without a server, and without waiting: given these inputs, when
 /// this input arrives or this time passes, then those events. It calls neither the functions for
-/// keys nor the handlers. Immutable.
+/// keys nor the handlers. As in production, inputs and events pass through their JSON, and one that
+/// cannot be stored is an [EventMappingException]. Immutable.
 ///
 /// ```java
 /// var placed = ProcessFixture.of(checkout).given(new Placed("7"));
@@ -29,11 +33,14 @@ public final class ProcessFixture<S extends ProcessState<S, E>, E> {
     private final ProcessDefinition<S, E> process;
     private final S state;
     private final VirtualTimers<E> timers;
+    private final VirtualStore store;
 
-    private ProcessFixture(ProcessDefinition<S, E> process, S state, VirtualTimers<E> timers) {
+    private ProcessFixture(
+            ProcessDefinition<S, E> process, S state, VirtualTimers<E> timers, VirtualStore store) {
         this.process = process;
         this.state = state;
         this.timers = timers;
+        this.store = store;
     }
 
     /// {@return a fixture before the first input, whose clock is fixed at the current time}
@@ -42,12 +49,20 @@ public final class ProcessFixture<S extends ProcessState<S, E>, E> {
     /// @param <E> the sealed interface of its own events
     public static <S extends ProcessState<S, E>, E> ProcessFixture<S, E> of(
             ProcessDefinition<S, E> process) {
-        return new ProcessFixture<>(process, process.initial(), VirtualTimers.none());
+        return new ProcessFixture<>(
+                process, process.initial(), VirtualTimers.none(), VirtualStore.DEFAULT);
+    }
+
+    /// {@return a copy that converts inputs and events with the given JSON mapping, such as the
+    /// application's own} Without one, a fixture uses the [default
+    /// mapping][io.ridgeline.client.typed.TypedClient#defaultMapping].
+    public ProcessFixture<S, E> withMapping(JsonMapping mapping) {
+        return new ProcessFixture<>(process, state, timers, new VirtualStore(mapping));
     }
 
     /// {@return a copy whose clock is set to the given time} Setting the clock fires no timer.
     public ProcessFixture<S, E> at(Instant now) {
-        return new ProcessFixture<>(process, state, timers.at(now));
+        return new ProcessFixture<>(process, state, timers.at(now), store);
     }
 
     /// {@return a copy in which the instance has decided on the given inputs, in their order}
@@ -83,6 +98,8 @@ public final class ProcessFixture<S extends ProcessState<S, E>, E> {
         Run run = new Run();
         try {
             step.accept(run);
+        } catch (EventMappingException e) {
+            throw e;
         } catch (RuntimeException refusal) {
             return DecisionOutcome.refused(state, refusal);
         }
@@ -100,8 +117,11 @@ public final class ProcessFixture<S extends ProcessState<S, E>, E> {
             if (current.hasEnded()) {
                 return;
             }
-            Changes<E> decided = process.decide(current, input);
-            for (E event : decided.events()) {
+            Changes<E> decided =
+                    process.decide(
+                            current,
+                            EventTypes.hasFamily(input.getClass()) ? store.readBack(input) : input);
+            for (E event : store.readBackAll(decided)) {
                 current = current.apply(event);
             }
             events.addAll(decided.events());
@@ -125,7 +145,7 @@ public final class ProcessFixture<S extends ProcessState<S, E>, E> {
         }
 
         ProcessFixture<S, E> fixture() {
-            return new ProcessFixture<>(process, current, clock);
+            return new ProcessFixture<>(process, current, clock, store);
         }
     }
 }

@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.BiPredicate;
+import org.jspecify.annotations.Nullable;
 
 /// Reads the entries of an [EventContract] with today's records, as if they were stored events.
 ///
@@ -52,12 +52,12 @@ record ContractCheck(RecordCodec<?> codec, List<ContractEntry> recorded) {
                 }
             }
             return reading.misfit()
-                    .or(() -> reading.possibleRename(addedRightAfter(entry)))
                     .or(() ->
                             isSameSchema ? changedValue(entry, reading.value()) : Optional.empty())
                     .or(() -> isSameSchema ? changedConstant(entry, type) : Optional.empty())
                     .or(() -> newTag(entry, type, reading.value()))
-                    .or(() -> renamedTagValue(entry, type));
+                    .or(() -> renamedTagValue(entry, type))
+                    .or(() -> refusedNull(entry, type, steps));
         } catch (RuntimeException e) {
             return Optional.of(
                     "its sample cannot be read: %s. Undo the change, or raise the schema and add an upcaster"
@@ -75,20 +75,30 @@ record ContractCheck(RecordCodec<?> codec, List<ContractEntry> recorded) {
                         added.isEmpty() ? "" : " to " + String.join(" or ", added), entry.type());
     }
 
-    /// {@return a test for the properties that came with the next form of a type} Only these can be
-    /// renamed ones: a component that is removed in one release, and another that is added in a
-    /// later one, look the same in old entries.
-    private BiPredicate<String, String> addedRightAfter(ContractEntry entry) {
-        Optional<ContractEntry> next =
-                recorded.stream()
-                        .skip(recorded.indexOf(entry))
-                        .filter(each -> each.type().equals(entry.type()))
-                        .filter(each ->
-                                each.schema() != entry.schema()
-                                        || !each.components().equals(entry.components()))
-                        .findFirst();
-        return (pointer, name) ->
-                next.isEmpty() || JsonTrees.objectAt(next.get().sample(), pointer).has(name);
+    /// Samples have no nulls, so this tries one in each component that was not a primitive.
+    private Optional<String> refusedNull(
+            ContractEntry entry, RecordType type, @Nullable Upcasters steps) {
+        for (Map.Entry<String, JsonElement> sample : entry.samplesWithNull().entrySet()) {
+            byte[] data = bytesOf(sample.getValue());
+            try {
+                codec.json()
+                        .read(
+                                steps == null
+                                        ? data
+                                        : steps.upcast(entry.type(), entry.schema(), data),
+                                type.record());
+            } catch (RuntimeException e) {
+                // Other failures do not count: a constructor may always have refused null.
+                for (Throwable cause = e; cause != null; cause = cause.getCause()) {
+                    if (cause instanceof StoredNumbers.NoValueException) {
+                        return Optional.of(
+                                "%s may be stored as null, but %s"
+                                        .formatted(sample.getKey(), cause.getMessage()));
+                    }
+                }
+            }
+        }
+        return Optional.empty();
     }
 
     private static Optional<String> changedValue(ContractEntry entry, Object event) {

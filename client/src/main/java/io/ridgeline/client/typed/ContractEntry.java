@@ -2,6 +2,7 @@ package io.ridgeline.client.typed;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
+import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import io.ridgeline.client.Tag;
@@ -20,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// One form in which the events of a type have been stored, as the file of an [EventContract] has
@@ -38,6 +40,10 @@ record ContractEntry(
         SortedMap<String, String> values,
         SortedMap<String, SortedMap<String, JsonElement>> constants) {
     private static final int DEPTH_MAX = 20;
+
+    /// Finds a name in a [Shape], and its type if that is primitive.
+    private static final Pattern COMPONENT =
+            Pattern.compile("([^ {]+): ((?:boolean|char|byte|short|int|long|float|double)[,}])?");
 
     /// @throws EventMappingException if the sample cannot be stored
     static <E> ContractEntry of(RecordCodec<E> codec, E sample) {
@@ -172,6 +178,39 @@ record ContractEntry(
                         forms.values().stream()
                                 .map(form -> replacing(sample, forms.values(), form)))
                 .toList();
+    }
+
+    /// {@return copies of the sample in which one component is null, by its JSON pointer} It leaves
+    /// out the names that a primitive has anywhere in the record.
+    Map<String, JsonElement> samplesWithNull() {
+        Map<String, Boolean> isNullable = new TreeMap<>();
+        COMPONENT
+                .matcher(components)
+                .results()
+                .forEach(each ->
+                        isNullable.merge(
+                                each.group(1), each.group(2) == null, Boolean::logicalAnd));
+        isNullable.values().removeIf(it -> !it);
+        Map<String, JsonElement> samples = new TreeMap<>();
+        addSamplesWithNull("", sample, isNullable.keySet(), samples);
+        return samples;
+    }
+
+    private void addSamplesWithNull(
+            String pointer, JsonElement json, Set<String> names, Map<String, JsonElement> samples) {
+        if (json instanceof JsonArray array && !array.isEmpty()) {
+            addSamplesWithNull(pointer + "/0", array.get(0), names, samples);
+        } else if (json instanceof JsonObject object) {
+            object.asMap()
+                    .forEach((key, value) -> {
+                        if (names.stream().anyMatch(name -> RecordReading.isSameName(name, key))) {
+                            JsonElement copy = sample.deepCopy();
+                            JsonTrees.objectAt(copy, pointer).add(key, JsonNull.INSTANCE);
+                            samples.put(pointer + "/" + key, copy);
+                        }
+                        addSamplesWithNull(pointer + "/" + key, value, names, samples);
+                    });
+        }
     }
 
     private static JsonElement replacing(

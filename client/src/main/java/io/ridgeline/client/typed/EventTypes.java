@@ -1,5 +1,6 @@
 package io.ridgeline.client.typed;
 
+import io.ridgeline.client.EventData;
 import io.ridgeline.client.Query;
 import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.Tag;
@@ -142,7 +143,8 @@ public final class EventTypes<E> {
     }
 
     /// {@return a copy that skips the events of the given types when it decodes} Any other unknown
-    /// type is an error, since a state or a projection would be wrong without it.
+    /// type is an error, since a state or a projection would be wrong without it. That also holds
+    /// for an event that has the tags of a decision's query, but none of its types.
     ///
     /// @throws IllegalArgumentException if a record has one of these types
     public EventTypes<E> ignoring(String... types) {
@@ -254,6 +256,19 @@ public final class EventTypes<E> {
         return typeOf(event).tagsOf(event);
     }
 
+    /// {@return the events of a decision as readers would get them} It makes the checks of an
+    /// append, also for the timers, and needs no server.
+    ///
+    /// @throws EventMappingException if an append would refuse an event or a timer
+    public List<E> readBack(Changes<? extends E> changes, JsonMapping json) {
+        RecordCodec<E> codec = new RecordCodec<>(json, this);
+        changes.timers().forEach(timer -> timer.encode(codec));
+        changes.events().forEach(this::tagsOf);
+        return changes.events().stream()
+                .map(event -> codec.readUnsent(EventData.of(nameOf(event), "", codec.write(event))))
+                .toList();
+    }
+
     RecordType typeOf(E event) {
         RecordType type = byRecord.get(event.getClass());
         if (type == null) {
@@ -284,6 +299,10 @@ public final class EventTypes<E> {
     /// {@return the record of a type; null if there is none}
     @Nullable RecordType named(String type) {
         return byName.get(type);
+    }
+
+    Set<String> ignored() {
+        return ignored;
     }
 
     boolean ignores(String type) {

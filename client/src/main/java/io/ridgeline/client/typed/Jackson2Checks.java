@@ -29,11 +29,14 @@ import java.io.IOException;
 import java.lang.reflect.Array;
 import java.time.Month;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Makes Jackson 2 refuse numbers that do not fit, read the enums of Jackson 3, and report
+/// Makes Jackson 2 refuse values that do not fit, read the enums of Jackson 3, and report
 /// [MissingProperties]. [Jackson3Checks] is its twin, since the two versions share no types.
 final class Jackson2Checks extends BeanDeserializerModifier {
     private final JsonMapping json;
@@ -48,7 +51,7 @@ final class Jackson2Checks extends BeanDeserializerModifier {
             DeserializationConfig config, BeanDescription bean, BeanDeserializerBuilder builder) {
         ValueInstantiator creator = builder.getValueInstantiator();
         if (creator != null && creator.canCreateFromObjectWith()) {
-            builder.setValueInstantiator(new ReportingCreator(creator));
+            builder.setValueInstantiator(new ReportingCreator(creator, builder::hasIgnorable));
         }
         return builder;
     }
@@ -123,14 +126,17 @@ final class Jackson2Checks extends BeanDeserializerModifier {
 
     /// Reports the parameters of a constructor that the JSON lacks.
     private static final class ReportingCreator extends ValueInstantiator.Delegating {
-        ReportingCreator(ValueInstantiator creator) {
+        private final transient Predicate<String> isIgnored;
+
+        ReportingCreator(ValueInstantiator creator, Predicate<String> isIgnored) {
             super(creator);
+            this.isIgnored = isIgnored;
         }
 
         @Override
         public ValueInstantiator createContextual(
                 DeserializationContext context, BeanDescription bean) throws JsonMappingException {
-            return new ReportingCreator(delegate().createContextual(context, bean));
+            return new ReportingCreator(delegate().createContextual(context, bean), isIgnored);
         }
 
         @Override
@@ -140,21 +146,32 @@ final class Jackson2Checks extends BeanDeserializerModifier {
                 PropertyValueBuffer found)
                 throws IOException {
             List<String> missing = new ArrayList<>();
-            boolean isAll = true;
             for (SettableBeanProperty property : properties) {
-                if (property != null && found.hasParameter(property)) {
-                    isAll = false;
-                } else if (property != null && isStored(property)) {
+                if (property == null || found.hasParameter(property)) {
+                    continue;
+                } else if (isStored(property)) {
                     missing.add(property.getName());
-                } else if (property != null) {
+                } else {
                     MissingProperties.reportIgnored(getValueClass(), property.getName());
                 }
             }
             if (!missing.isEmpty()) {
                 String pointer = context.getParser().getParsingContext().pathAsPointer().toString();
-                MissingProperties.report(new Gap(pointer, getValueClass(), missing, isAll));
+                Predicate<String> isRead = key -> reads(properties, key, context.getConfig());
+                MissingProperties.report(
+                        new Gap(pointer, getValueClass(), missing, isRead.or(isIgnored)));
             }
             return super.createFromObjectWith(context, properties, found);
+        }
+
+        private static boolean reads(
+                SettableBeanProperty[] properties, String key, DeserializationConfig config) {
+            List<SettableBeanProperty> all =
+                    Arrays.stream(properties).filter(Objects::nonNull).toList();
+            return all.stream().anyMatch(it -> it.getName().equals(key))
+                    || all.stream()
+                            .flatMap(it -> it.findAliases(config).stream())
+                            .anyMatch(alias -> alias.hasSimpleName(key));
         }
 
         private static boolean isStored(SettableBeanProperty property) {
@@ -187,7 +204,7 @@ final class Jackson2Checks extends BeanDeserializerModifier {
                                 .filter(it -> hasOnlySetters || RecordReading.isSameName(it, name))
                                 .toList();
                 MissingProperties.report(
-                        new Gap(parent.toString(), reader.handledType(), names, hasOnlySetters));
+                        new Gap(parent.toString(), reader.handledType(), names, known::contains));
             }
             return false;
         }
@@ -204,10 +221,29 @@ final class Jackson2Checks extends BeanDeserializerModifier {
         }
 
         @Override
+        public @Nullable Object getNullValue(DeserializationContext context)
+                throws JsonMappingException {
+            if (handledType().isPrimitive()) {
+                throw new StoredNumbers.NoValueException("null", handledType());
+            }
+            return super.getNullValue(context);
+        }
+
+        /// A component that was added later is not a stored null.
+        @Override
+        public @Nullable Object getAbsentValue(DeserializationContext context)
+                throws JsonMappingException {
+            return getDelegatee().getAbsentValue(context);
+        }
+
+        @Override
         public @Nullable Object deserialize(JsonParser parser, DeserializationContext context)
                 throws IOException {
             if (parser.hasToken(JsonToken.START_ARRAY) && handledType().isArray()) {
                 return readArray(context.bufferAsCopyOfValue(parser), context);
+            }
+            if (parser.hasToken(JsonToken.VALUE_STRING) && handledType().isPrimitive()) {
+                StoredNumbers.requireValue(parser.getText(), handledType());
             }
             // These tokens are complete, so the parser stays on them.
             boolean isNumber = parser.currentToken() != null && parser.currentToken().isNumeric();
@@ -226,6 +262,9 @@ final class Jackson2Checks extends BeanDeserializerModifier {
                 for (int i = 0; i < Array.getLength(array); i++) {
                     if (again.nextToken().isNumeric()) {
                         check(again, Array.get(array, i));
+                    } else if (again.hasToken(JsonToken.VALUE_NULL)) {
+                        throw new StoredNumbers.NoValueException(
+                                "null", handledType().getComponentType());
                     }
                 }
                 return array;

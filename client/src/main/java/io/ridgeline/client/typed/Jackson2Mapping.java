@@ -20,8 +20,8 @@ import java.time.ZonedDateTime;
 
 /// A [JsonMapping] that uses Jackson 2.
 ///
-/// Times keep their offset and zone, a number that does not fit its component is refused, and the
-/// enums of the other version of Jackson are read, or refused if they are ambiguous.
+/// Times keep their offset and zone, a number or a null that does not fit its component is refused,
+/// and the enums of the other version of Jackson are read, or refused if they are ambiguous.
 ///
 /// A name in the JSON never loads a class, even if the mapper would allow it: default typing is
 /// off, and `@JsonTypeInfo` with class names and values of type `Class` are refused.

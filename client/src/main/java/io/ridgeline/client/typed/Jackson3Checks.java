@@ -5,8 +5,11 @@ import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.ridgeline.client.typed.MissingProperties.Gap;
 import java.lang.reflect.Array;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
@@ -31,7 +34,7 @@ import tools.jackson.databind.module.SimpleModule;
 import tools.jackson.databind.type.ArrayType;
 import tools.jackson.databind.util.TokenBuffer;
 
-/// Makes Jackson 3 refuse numbers that do not fit, read the enums of Jackson 2, and report
+/// Makes Jackson 3 refuse values that do not fit, read the enums of Jackson 2, and report
 /// [MissingProperties]. [Jackson2Checks] is its twin, since the two versions share no types.
 final class Jackson3Checks extends ValueDeserializerModifier {
     private final JsonMapping json;
@@ -48,7 +51,7 @@ final class Jackson3Checks extends ValueDeserializerModifier {
             BeanDeserializerBuilder builder) {
         ValueInstantiator creator = builder.getValueInstantiator();
         if (creator != null && creator.canCreateFromObjectWith()) {
-            builder.setValueInstantiator(new ReportingCreator(creator));
+            builder.setValueInstantiator(new ReportingCreator(creator, builder::hasIgnorable));
         }
         return builder;
     }
@@ -124,14 +127,17 @@ final class Jackson3Checks extends ValueDeserializerModifier {
 
     /// Reports the parameters of a constructor that the JSON lacks.
     private static final class ReportingCreator extends ValueInstantiator.Delegating {
-        ReportingCreator(ValueInstantiator creator) {
+        private final Predicate<String> isIgnored;
+
+        ReportingCreator(ValueInstantiator creator, Predicate<String> isIgnored) {
             super(creator);
+            this.isIgnored = isIgnored;
         }
 
         @Override
         public ValueInstantiator createContextual(
                 DeserializationContext context, BeanDescription.Supplier bean) {
-            return new ReportingCreator(delegate().createContextual(context, bean));
+            return new ReportingCreator(delegate().createContextual(context, bean), isIgnored);
         }
 
         @Override
@@ -140,21 +146,32 @@ final class Jackson3Checks extends ValueDeserializerModifier {
                 SettableBeanProperty[] properties,
                 PropertyValueBuffer found) {
             List<String> missing = new ArrayList<>();
-            boolean isAll = true;
             for (SettableBeanProperty property : properties) {
-                if (property != null && found.hasParameter(property)) {
-                    isAll = false;
-                } else if (property != null && isStored(property)) {
+                if (property == null || found.hasParameter(property)) {
+                    continue;
+                } else if (isStored(property)) {
                     missing.add(property.getName());
-                } else if (property != null) {
+                } else {
                     MissingProperties.reportIgnored(getValueClass(), property.getName());
                 }
             }
             if (!missing.isEmpty()) {
                 String pointer = context.getParser().streamReadContext().pathAsPointer().toString();
-                MissingProperties.report(new Gap(pointer, getValueClass(), missing, isAll));
+                Predicate<String> isRead = key -> reads(properties, key, context.getConfig());
+                MissingProperties.report(
+                        new Gap(pointer, getValueClass(), missing, isRead.or(isIgnored)));
             }
             return super.createFromObjectWith(context, properties, found);
+        }
+
+        private static boolean reads(
+                SettableBeanProperty[] properties, String key, DeserializationConfig config) {
+            List<SettableBeanProperty> all =
+                    Arrays.stream(properties).filter(Objects::nonNull).toList();
+            return all.stream().anyMatch(it -> it.getName().equals(key))
+                    || all.stream()
+                            .flatMap(it -> it.findAliases(config).stream())
+                            .anyMatch(alias -> alias.hasSimpleName(key));
         }
 
         private static boolean isStored(SettableBeanProperty property) {
@@ -187,7 +204,7 @@ final class Jackson3Checks extends ValueDeserializerModifier {
                                 .filter(it -> hasOnlySetters || RecordReading.isSameName(it, name))
                                 .toList();
                 MissingProperties.report(
-                        new Gap(parent.toString(), reader.handledType(), names, hasOnlySetters));
+                        new Gap(parent.toString(), reader.handledType(), names, known::contains));
             }
             return false;
         }
@@ -204,9 +221,26 @@ final class Jackson3Checks extends ValueDeserializerModifier {
         }
 
         @Override
+        public @Nullable Object getNullValue(DeserializationContext context) {
+            if (handledType().isPrimitive()) {
+                throw new StoredNumbers.NoValueException("null", handledType());
+            }
+            return super.getNullValue(context);
+        }
+
+        /// A component that was added later is not a stored null.
+        @Override
+        public @Nullable Object getAbsentValue(DeserializationContext context) {
+            return getDelegatee().getAbsentValue(context);
+        }
+
+        @Override
         public @Nullable Object deserialize(JsonParser parser, DeserializationContext context) {
             if (parser.hasToken(JsonToken.START_ARRAY) && handledType().isArray()) {
                 return readArray(context.bufferAsCopyOfValue(parser), context);
+            }
+            if (parser.hasToken(JsonToken.VALUE_STRING) && handledType().isPrimitive()) {
+                StoredNumbers.requireValue(parser.getString(), handledType());
             }
             // These tokens are complete, so the parser stays on them.
             boolean isNumber = parser.currentToken() != null && parser.currentToken().isNumeric();
@@ -224,6 +258,9 @@ final class Jackson3Checks extends ValueDeserializerModifier {
                 for (int i = 0; i < Array.getLength(array); i++) {
                     if (again.nextToken().isNumeric()) {
                         check(again, Array.get(array, i));
+                    } else if (again.hasToken(JsonToken.VALUE_NULL)) {
+                        throw new StoredNumbers.NoValueException(
+                                "null", handledType().getComponentType());
                     }
                 }
                 return array;

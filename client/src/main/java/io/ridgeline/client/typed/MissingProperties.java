@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -18,8 +19,8 @@ final class MissingProperties {
     ///
     /// @param pointer the JSON pointer of the object
     /// @param owner the class that it was read as
-    /// @param isAll whether the names are all properties of the class
-    record Gap(String pointer, Class<?> owner, List<String> names, boolean isAll) {}
+    /// @param isKnown whether the mapper reads a property of the class, or was told to ignore it
+    record Gap(String pointer, Class<?> owner, List<String> names, Predicate<String> isKnown) {}
 
     private final List<Gap> gaps = new ArrayList<>();
     private final Map<Class<?>, Set<String>> ignored = new HashMap<>();

@@ -1,23 +1,40 @@
 package io.ridgeline.client.typed;
 
 import io.ridgeline.client.EventData;
+import io.ridgeline.client.Query;
 import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.internal.Digests;
 import io.ridgeline.client.internal.TypedFold;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 
 /// Passes the records of events to the application's function. Thread-safe.
 final class RecordFold<S, E> implements TypedFold<S> {
     private final RecordCodec<E> codec;
     private final BiFunction<S, E, S> evolve;
+    private final BiConsumer<Query, String> queryCheck;
     private final Map<String, String> signatures = new ConcurrentHashMap<>();
 
     RecordFold(RecordCodec<E> codec, BiFunction<S, E, S> evolve) {
+        this(codec, evolve, (query, stream) -> {});
+    }
+
+    /// @param queryCheck implements [#checkQuery]
+    RecordFold(
+            RecordCodec<E> codec,
+            BiFunction<S, E, S> evolve,
+            BiConsumer<Query, String> queryCheck) {
         this.codec = codec;
         this.evolve = evolve;
+        this.queryCheck = queryCheck;
+    }
+
+    @Override
+    public void checkQuery(Query query, String stream) {
+        queryCheck.accept(query, stream);
     }
 
     @Override

@@ -8,7 +8,6 @@ import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// A record as a mapping has read it, and the evidence of whether the JSON was that record's.
@@ -57,7 +56,7 @@ final class RecordReading {
         }
         return names.isEmpty()
                 ? List.of()
-                : List.of(new Gap("", value.getClass(), names, names.size() == fields.size()));
+                : List.of(new Gap("", value.getClass(), names, key -> false));
     }
 
     /// {@return whether the application has said that a field is not to be stored}
@@ -100,56 +99,34 @@ final class RecordReading {
                 .toList();
     }
 
-    /// {@return why the data evidently is not this record's; empty if it may be}
+    /// {@return why the data may not be this record's} That is so if one of its objects both lacks
+    /// a property and has an unknown one, as after a renaming.
     Optional<String> misfit() {
         for (Gap gap : gaps) {
-            for (String name : missingIn(gap)) {
-                for (String key : JsonTrees.objectAt(stored(), gap.pointer()).keySet()) {
-                    if (isSameName(key, name) && isUnknown(gap, key)) {
-                        return Optional.of(
-                                "its JSON has %s/%s, but the mapper expects %s. If the mapper's naming has changed, give the events a JsonMapping with the old naming, or add @JsonAlias(\"%2$s\")"
-                                        .formatted(gap.pointer(), key, name));
-                    }
-                }
-            }
-            if (isForeign(gap)) {
-                return Optional.of(describeRename(gap));
+            List<String> unknown = unknownIn(gap);
+            List<String> lacking = unknown.isEmpty() ? List.of() : missingIn(gap);
+            if (!lacking.isEmpty()) {
+                return Optional.of(describeRename(gap, unknown, lacking));
             }
         }
         return Optional.empty();
     }
 
-    /// A mapper that leaves out nulls also writes such objects for a record with a further
-    /// component.
-    private boolean isForeign(Gap gap) {
-        return gap.isAll()
-                && missingIn(gap).size() == gap.names().size()
-                && !unknownIn(gap).isEmpty()
-                && gap.names().stream()
-                        .anyMatch(JsonTrees.objectAt(rewritten(), gap.pointer())::has);
-    }
-
-    /// {@return a description of an object that has both lost and gained properties, if any}
-    ///
-    /// @param counts whether a missing property counts, given the pointer of its object and its
-    ///   name
-    Optional<String> possibleRename(BiPredicate<String, String> counts) {
-        return gaps.stream()
-                .filter(gap ->
-                        missingIn(gap).stream().anyMatch(name -> counts.test(gap.pointer(), name)))
-                .filter(gap -> !unknownIn(gap).isEmpty())
-                .findFirst()
-                .map(this::describeRename);
-    }
-
-    private String describeRename(Gap gap) {
-        List<String> unknown = unknownIn(gap);
+    private static String describeRename(Gap gap, List<String> unknown, List<String> lacking) {
+        for (String name : lacking) {
+            for (String key : unknown) {
+                if (isSameName(key, name)) {
+                    return "its JSON has %s/%s, but the mapper expects %s. If the mapper's naming has changed, give the events a JsonMapping with the old naming, or add @JsonAlias(\"%2$s\")"
+                            .formatted(gap.pointer(), key, name);
+                }
+            }
+        }
         return ("its JSON has %s%s, but not %s. If a component was renamed, add @JsonAlias(\"%s\") to it, or raise the schema and add an upcaster."
                         + " If it was removed, add @JsonIgnoreProperties(\"%4$s\") to %s")
                 .formatted(
                         unknown,
                         gap.pointer().isEmpty() ? "" : " in " + gap.pointer(),
-                        missingIn(gap),
+                        lacking,
                         unknown.get(0),
                         gap.owner().getSimpleName());
     }
@@ -162,7 +139,8 @@ final class RecordReading {
 
     /// The mapper also writes properties that it does not read, such as the id of a subtype.
     private boolean isUnknown(Gap gap, String key) {
-        return !JsonTrees.objectAt(stored(), gap.pointer()).get(key).isJsonNull()
+        return !gap.isKnown().test(key)
+                && !JsonTrees.objectAt(stored(), gap.pointer()).get(key).isJsonNull()
                 && !JacksonAnnotations.isKnown(gap.owner(), key)
                 && !JsonTrees.objectAt(rewritten(), gap.pointer()).has(key);
     }

@@ -93,6 +93,12 @@ record RecordType(
         return sources;
     }
 
+    /// {@return whether the record has a component for the key of each tag}
+    boolean canHave(Collection<Tag> tags) {
+        return tags.stream()
+                .allMatch(tag -> tagged.stream().anyMatch(it -> it.key().equals(tag.key())));
+    }
+
     List<Tag> tagsOf(Object event) {
         List<Tag> tags = new ArrayList<>();
         for (TagSource source : tagged) {

@@ -10,11 +10,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the numbers that Jackson changes to make them fit, such as 9.99 in an `int`.
+/// Finds the values that Jackson changes to make them fit, such as 9.99 or null in an `int`.
 final class StoredNumbers {
     /// A `byte[]` is missing, because other languages write bytes without a sign.
     static final Set<Class<?>> CHECKED =
             Set.of(
+                    boolean.class,
+                    boolean[].class,
+                    char.class,
                     byte.class,
                     Byte.class,
                     short.class,
@@ -39,7 +42,27 @@ final class StoredNumbers {
                     double[].class,
                     OptionalDouble.class);
 
+    /// A primitive would get its default in place of a value that was stored as absent.
+    static final class NoValueException extends IllegalArgumentException {
+        private static final long serialVersionUID = 1;
+
+        NoValueException(String stored, Class<?> primitive) {
+            super(
+                    "%s does not fit the type %s. Use its wrapper class, or raise the schema and add an upcaster. To read null as 0 or false, add @JsonSetter(nulls = Nulls.AS_EMPTY) to the component"
+                            .formatted(stored, primitive));
+        }
+    }
+
     private StoredNumbers() {}
+
+    /// @throws NoValueException for the texts that Jackson takes for null
+    static void requireValue(String stored, Class<?> primitive) {
+        if (primitive == char.class
+                ? stored.isEmpty()
+                : stored.isBlank() || stored.equals("null")) {
+            throw new NoValueException('"' + stored + '"', primitive);
+        }
+    }
 
     /// Floating-point numbers may round a fraction, but neither an integer, nor to zero or
     /// infinity.
@@ -63,6 +86,8 @@ final class StoredNumbers {
             } else {
                 fits = number != 0 || new BigDecimal(stored).signum() == 0;
             }
+        } else if (value instanceof Boolean) {
+            fits = stored.equals("0") || stored.equals("1");
         } else {
             // Jackson itself refuses an integer that is too large, except for a byte.
             fits =
@@ -72,7 +97,8 @@ final class StoredNumbers {
         }
         if (!fits) {
             throw new IllegalArgumentException(
-                    "the number %s would be read as %s".formatted(stored, value));
+                    "the number %s would be read as %s. Use a type that holds it, or raise the schema and add an upcaster"
+                            .formatted(stored, value));
         }
     }
 

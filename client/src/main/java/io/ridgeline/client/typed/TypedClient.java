@@ -26,12 +26,14 @@ public final class TypedClient {
     private final RidgelineClient client;
     private final JsonMapping json;
     private final Map<Class<?>, EventTypes<?>> declared;
+    private final QueryCheck queries;
 
     private TypedClient(
             RidgelineClient client, JsonMapping json, Map<Class<?>, EventTypes<?>> declared) {
         this.declared = Map.copyOf(declared);
         this.client = client;
         this.json = json;
+        queries = new QueryCheck(client, this.declared.values());
     }
 
     /// {@return a typed client with the [#defaultMapping]}
@@ -136,6 +138,7 @@ public final class TypedClient {
     ///
     /// @param <E> the sealed interface
     public <E> TypedEvents<E> events(EventTypes<E> types) {
-        return new TypedEvents<>(client, json, types);
+        queries.add(types);
+        return new TypedEvents<>(client, json, types, queries);
     }
 }

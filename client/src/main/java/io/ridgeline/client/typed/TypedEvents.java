@@ -21,8 +21,10 @@ public final class TypedEvents<E> {
     private final JsonMapping json;
     private final EventTypes<E> types;
     private final RecordCodec<E> codec;
+    private final QueryCheck queries;
 
-    TypedEvents(RidgelineClient client, JsonMapping json, EventTypes<E> types) {
+    TypedEvents(RidgelineClient client, JsonMapping json, EventTypes<E> types, QueryCheck queries) {
+        this.queries = queries;
         this.client = client;
         this.json = json;
         this.types = types;
@@ -56,7 +58,16 @@ public final class TypedEvents<E> {
     public <S> TypedDecisions<S, E> decisions(
             String partitionKey, S initial, BiFunction<S, E, S> evolve) {
         return new TypedDecisions<>(
-                this, client.key(partitionKey).decisions(initial, new RecordFold<>(codec, evolve)));
+                this,
+                client.key(partitionKey)
+                        .decisions(
+                                initial,
+                                new RecordFold<>(
+                                        codec,
+                                        evolve,
+                                        (query, stream) ->
+                                                queries.require(
+                                                        types, partitionKey, query, stream))));
     }
 
     /// {@return an unsent transaction that appends the given events to a stream} Add any

@@ -3,13 +3,16 @@ package io.ridgeline.client.testing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.ridgeline.client.Query;
 import io.ridgeline.client.typed.Changes;
+import io.ridgeline.client.typed.EventMappingException;
 import io.ridgeline.client.typed.EventTag;
 import io.ridgeline.client.typed.TypedTimer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class DecisionFixtureTest {
@@ -38,6 +41,36 @@ class DecisionFixtureTest {
         full.when(Query.tags("course", "a"), DecisionFixtureTest::join)
                 .then(new Joined("a"))
                 .thenState(2);
+    }
+
+    record Noted(@JsonIgnore @Nullable String note) {}
+
+    @Test
+    void aStateIsBuiltFromTheJsonOfItsEvents() {
+        DecisionFixture.of(Noted.class, "", (notes, event) -> notes + event.note())
+                .given(new Noted("a"))
+                .when(_ -> List.of(new Noted("b")))
+                .thenState("nullnull");
+    }
+
+    @Test
+    void aTimerWhoseEventHasDataIsRefused() {
+        TypedTimer<Event> timer = TypedTimer.after("t", Duration.ofDays(1), new Joined("a"));
+
+        assertThatThrownBy(() -> full.whenWithTimers(_ -> Changes.ofTimer(timer)))
+                .isInstanceOf(EventMappingException.class);
+    }
+
+    record Anything(Object value) {}
+
+    @Test
+    void withSnapshotsAStateMustSurviveItsJson() {
+        var fixture = DecisionFixture.of(Event.class, new Anything(""), (_, _) -> new Anything(1L));
+
+        fixture.when(_ -> List.of(new Expired())).thenState(new Anything(1L));
+        assertThatThrownBy(() ->
+                        fixture.withSnapshots(Anything.class).when(_ -> List.of(new Expired())))
+                .hasMessageContaining("state.value has another value, class or order");
     }
 
     @Test

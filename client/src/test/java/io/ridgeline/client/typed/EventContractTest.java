@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.annotation.Nulls;
 import io.ridgeline.client.Upcasters;
 import java.io.IOException;
 import java.math.BigDecimal;
@@ -207,12 +210,53 @@ class EventContractTest {
     record Longer(@EventTag("seat") String seat, @EventTag("row") @Nullable Integer row) {}
 
     @EventType("Sold")
+    @JsonIgnoreProperties({"buyer", "price", "methods", "day"})
+    record Declared(@EventTag("seat") String seat, @EventTag("row") @Nullable Integer row) {}
+
+    @EventType("Sold")
     record WithAlias(@EventTag("seat") @JsonAlias("seat") String place) {}
 
     @Test
-    void componentsCanBeRemovedAddedAndGivenAnAlias() {
-        Stream.of(Sold.class, Shorter.class, Longer.class, WithAlias.class)
+    void componentsCanBeRemovedAddedAndGivenAnAlias() throws IOException {
+        Stream.of(Sold.class, Shorter.class).forEach(release -> record(EventContract.of(release)));
+
+        // The oldest events would look renamed, and fail to load.
+        assertRefused(EventContract.of(Longer.class), "but not [row]", "@JsonIgnoreProperties");
+        Stream.of(Declared.class, WithAlias.class)
                 .forEach(release -> record(EventContract.of(release)));
+    }
+
+    record Vote(Boolean isPublic) {}
+
+    record Rated(Integer starCount, List<Vote> votes) {}
+
+    @EventType("Rated")
+    record Unboxed(int starCount) {}
+
+    record UnboxedVote(boolean isPublic) {}
+
+    @EventType("Rated")
+    record UnboxedInside(List<UnboxedVote> votes) {}
+
+    @EventType("Rated")
+    record NullIsZero(@JsonSetter(nulls = Nulls.AS_EMPTY) int starCount) {}
+
+    static Stream<Conversions> mappers() {
+        return Stream.concat(Conversions.defaults().stream(), Conversions.snakeCase().stream());
+    }
+
+    @ParameterizedTest
+    @MethodSource("mappers")
+    void aComponentThatBecomesPrimitiveMustSayWhatNullMeans(Conversions mapper) throws IOException {
+        record(EventContract.of(Rated.class).withMapping(mapper.json()));
+
+        for (Class<?> release : List.of(Unboxed.class, UnboxedInside.class)) {
+            assertRefused(
+                    EventContract.of(release).withMapping(mapper.json()),
+                    "may be stored as null",
+                    "Nulls.AS_EMPTY");
+        }
+        record(EventContract.of(NullIsZero.class).withMapping(mapper.json()));
     }
 
     enum Tier {

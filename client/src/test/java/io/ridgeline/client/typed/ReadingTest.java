@@ -8,6 +8,7 @@ import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.gson.Gson;
 import io.ridgeline.client.EventData;
 import io.ridgeline.client.RecordedEvent;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.json.JsonMapper;
 
 /// Stored JSON is read as what it means, or is refused.
 class ReadingTest {
@@ -148,14 +150,82 @@ class ReadingTest {
         assertThat(
                         events.read(
                                 Added.class,
-                                json("{'item':'tea','gone':1,'prices':[{'cents':5,'gone':1}]}")))
+                                json(
+                                        "{'item':'tea','count':0,'gone':1,'prices':[{'cents':5,'currency':null,'gone':1}]}")))
                 .isEqualTo(new Added("tea", 0, List.of(new Price(5, null)), null));
         assertThat(events.read(Typed.class, json("{'@type':'ReadingTest$Typed'}")))
                 .isEqualTo(new Typed(null));
         assertThat(events.read(Closed.class, json("{'reason':'late'}")))
                 .isEqualTo(new Closed(null));
         assertThat(events.read(Emptied.class, json("{'reason':'late'}"))).isEqualTo(new Emptied());
-        assertThat(events.read(Noted.class, json("{'author':'Ann'}"))).isEqualTo(new Noted(null));
+        assertThat(events.read(Noted.class, "{}")).isEqualTo(new Noted(null));
+        assertThat(events.read(Added.class, json("{'item':'tea','note':'once stored'}")))
+                .isEqualTo(new Added("tea", 0, null, null));
+    }
+
+    @ParameterizedTest
+    @MethodSource(DEFAULTS)
+    void anObjectThatLacksOnePropertyAndHasAnUnknownOneIsAnError(Conversions events) {
+        assertThatThrownBy(() -> events.read(Price.class, json("{'amount':5,'currency':'EUR'}")))
+                .hasMessageContaining("has [amount], but not [cents]");
+        assertThatThrownBy(() ->
+                        events.read(Added.class, json("{'prices':[{'cents':5,'unit':'EUR'}]}")))
+                .hasMessageContaining("has [unit] in /prices/0, but not [currency]");
+        // A null that the mapper has left out cannot be told from a renamed component.
+        assertThatThrownBy(() -> events.read(Noted.class, json("{'author':'Ann'}")))
+                .hasMessageContaining("has [author], but not [note]");
+    }
+
+    @JsonIgnoreProperties("gone")
+    abstract static class PriceMixIn {
+        @JsonAlias("amount")
+        abstract long cents();
+    }
+
+    @Test
+    void aMixInCanDeclareAliasesAndRemovedComponents() {
+        for (JsonMapping mapping :
+                List.of(
+                        new Jackson2Mapping(
+                                new ObjectMapper().addMixIn(Price.class, PriceMixIn.class)),
+                        new Jackson3Mapping(
+                                JsonMapper.builder()
+                                        .addMixIn(Price.class, PriceMixIn.class)
+                                        .build()))) {
+            assertThat(new Conversions(mapping).read(Price.class, json("{'amount':5,'gone':1}")))
+                    .isEqualTo(new Price(5, null));
+        }
+    }
+
+    @SuppressWarnings("ArrayRecordComponent")
+    record Primitives(
+            int i,
+            double d,
+            boolean b,
+            char c,
+            long @Nullable [] longs,
+            boolean @Nullable [] flags) {}
+
+    @ParameterizedTest
+    @MethodSource(DEFAULTS)
+    void aPrimitiveMayBeMissingButNotNull(Conversions events) {
+        for (String member :
+                List.of(
+                        "'i':null",
+                        "'i':''",
+                        "'d':null",
+                        "'b':null",
+                        "'b':2",
+                        "'c':null",
+                        "'longs':[1,null]",
+                        "'flags':[null]")) {
+            assertThatThrownBy(
+                            () -> events.read(Primitives.class, json("{" + member + "}")), member)
+                    .isInstanceOf(EventMappingException.class)
+                    .hasMessageContaining("upcaster");
+        }
+        assertThat(events.read(Primitives.class, json("{'longs':null,'c':' '}")))
+                .isEqualTo(new Primitives(0, 0, false, ' ', null, null));
     }
 
     @SuppressWarnings("ArrayRecordComponent")

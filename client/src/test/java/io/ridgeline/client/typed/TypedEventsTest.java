@@ -88,8 +88,15 @@ class TypedEventsTest {
     @ParameterizedTest
     @MethodSource("mappings")
     void propertiesCanComeAndGo(JsonMapping json) {
-        assertThat(events(json, TYPES).decode(stored("ItemAdded", "{\"item\":\"tea\",\"old\":1}")))
+        assertThat(events(json, TYPES).decode(stored("ItemAdded", "{\"item\":\"tea\"}")))
                 .contains(new ArticleAdded("tea", 0));
+        assertThat(
+                        events(json, TYPES)
+                                .decode(
+                                        stored(
+                                                "ItemAdded",
+                                                "{\"item\":\"tea\",\"count\":2,\"old\":1}")))
+                .contains(new ArticleAdded("tea", 2));
     }
 
     @ParameterizedTest

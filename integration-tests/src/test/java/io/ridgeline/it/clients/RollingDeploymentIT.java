@@ -152,6 +152,39 @@ class RollingDeploymentIT {
         assertThat(refusals[1]).isZero();
     }
 
+    /// The answer is the sum, and the number of events that a load applies.
+    @SuppressWarnings("InlineFormatString")
+    private static final String SUMS =
+            """
+            public class App implements Function<List<String>, String> {
+                record Added(int amount) {}
+                record Part(int total) { Part plus(int amount) { return new Part(total + %d * amount); } }
+                record Sum(List<Part> parts) { Sum apply(Added event) { return new Sum(List.of(parts.get(0).plus(%d * event.amount()))); } }
+                final TypedAggregates<Sum, Added> sums;
+                int applied;
+                public App(RidgelineClient client, TypedClient typed) {
+                    sums = typed.events(Added.class).aggregates(new Sum(List.of(new Part(0))), (sum, event) -> { applied++; return sum.apply(event); })
+                            .snapshots(Sum.class, 1).snapshotEvery(2).cacheSize(0).build();
+                }
+                public String apply(List<String> request) {
+                    if (request.contains("add")) sums.execute("sums", sum -> List.of(new Added(1), new Added(2)));
+                    applied = 0;
+                    return sums.load("sums").state().parts().get(0).total() + " " + applied;
+                }
+            }
+            """;
+
+    @Test
+    void aSnapshotIsNotUsedAfterTheCodeOfTheStateOrOfAPartHasChanged()
+            throws ReflectiveOperationException {
+        release(SUMS.formatted(1, 1), null).start(node, 2).call("add");
+
+        assertThat(release(SUMS.formatted(1, 1), null).start(node, 2).call()).isEqualTo("3 0");
+        assertThat(release(SUMS.formatted(1, 2), null).start(node, 2).call()).isEqualTo("6 2");
+        CompiledApplication.Instance last = release(SUMS.formatted(5, 2), null).start(node, 2);
+        assertThat(List.of(last.call(), last.call())).containsExactly("30 2", "30 0");
+    }
+
     @Test
     @Tag("ci")
     void thePreviousClientRefusesANewerSchemaAndSharesSnapshots()
