@@ -1,6 +1,7 @@
 package io.ridgeline.client;
 
 import io.ridgeline.client.QueryStates.Seen;
+import io.ridgeline.client.internal.TypedFold;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -91,7 +92,14 @@ public final class Decisions<S> {
     ///
     /// @throws RidgelineException if the read fails
     public S load(Query query) {
+        check(query, "");
         return states.load(query, true).state();
+    }
+
+    private void check(Query query, String stream) {
+        if (states.evolve() instanceof TypedFold<S> typed) {
+            typed.checkQuery(query, stream);
+        }
     }
 
     /// Runs a command: builds the state from the events that match a query, decides, and appends
@@ -138,6 +146,7 @@ public final class Decisions<S> {
             Function<S, EventsAndTimers> decide,
             CommandOptions options) {
         Source.OneStream target = (Source.OneStream) Source.stream(stream, partitionKey);
+        check(query, stream);
         try (TurnLocks<String>.Ticket turn = client.decisionTurns().join(turnKeysOf(query))) {
             // The long read needs no turn.
             Seen<S> seen = states.load(query, false);
