@@ -149,7 +149,8 @@ final class Jackson2Checks extends BeanDeserializerModifier {
             for (SettableBeanProperty property : properties) {
                 if (property == null || found.hasParameter(property)) {
                     continue;
-                } else if (isStored(property)) {
+                }
+                if (isStored(property)) {
                     missing.add(property.getName());
                 } else {
                     MissingProperties.reportIgnored(getValueClass(), property.getName());

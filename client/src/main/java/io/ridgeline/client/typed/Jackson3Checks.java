@@ -149,7 +149,8 @@ final class Jackson3Checks extends ValueDeserializerModifier {
             for (SettableBeanProperty property : properties) {
                 if (property == null || found.hasParameter(property)) {
                     continue;
-                } else if (isStored(property)) {
+                }
+                if (isStored(property)) {
                     missing.add(property.getName());
                 } else {
                     MissingProperties.reportIgnored(getValueClass(), property.getName());
