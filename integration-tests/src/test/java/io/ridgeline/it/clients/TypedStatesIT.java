@@ -314,7 +314,8 @@ class TypedStatesIT {
         TypedClient typed = TypedClient.of(client, JSON, List.of(types));
         TypedEvents<E> events = typed.events(types.root());
         BiFunction<String, E, String> evolve = (text, event) -> text + event;
-        List<E> records = Stream.ofNullable(given.read()).toList();
+        E read = given.read();
+        List<E> records = read == null ? List.of() : List.of(read);
         ProcessDefinition<Log<E>, E> process =
                 ProcessDefinition.builder(name, types.root(), new Log<E>(""))
                         .onInputByStream(Input.class, "in-", (_, _) -> Changes.ofAll(records))
