@@ -66,7 +66,7 @@ public final class CommandTransaction {
     ///
     /// @param <S> the type of the state
     public <S> S load(Decisions<S> decisions, Query query) {
-        return attempt.load(decisions.states(), query);
+        return attempt.load(decisions, query);
     }
 
     /// Decides on an aggregate under its default partition key, and adds the events.

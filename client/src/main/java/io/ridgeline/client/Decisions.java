@@ -96,7 +96,8 @@ public final class Decisions<S> {
         return states.load(query, true).state();
     }
 
-    private void check(Query query, String stream) {
+    /// @param stream the stream that the command appends to; empty for a load
+    void check(Query query, String stream) {
         if (states.evolve() instanceof TypedFold<S> typed) {
             typed.checkQuery(query, stream);
         }

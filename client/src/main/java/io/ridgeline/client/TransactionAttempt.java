@@ -138,9 +138,11 @@ final class TransactionAttempt {
         return aggregate;
     }
 
-    <S> S load(QueryStates<S> states, Query query) {
+    <S> S load(Decisions<S> decisions, Query query) {
+        QueryStates<S> states = decisions.states();
         requireUsable(states.client());
         Append part = partOf(states.partitionKey(), states.partitionKey());
+        decisions.check(query, "");
         QueryStates.Seen<S> seen = states.load(query, true);
         areUnchanged.add(() -> states.catchUp(query, seen, true).matches() == seen.matches());
         part.expectNone(query, seen.position());

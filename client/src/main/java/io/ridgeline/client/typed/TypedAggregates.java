@@ -195,8 +195,9 @@ public final class TypedAggregates<S, E> {
         ///
         /// @param state the class of the state. Its name is a part of the snapshot format, and must
         ///   differ between all aggregates of a stream
-        /// @param formatVersion raise it whenever the code that builds the state changes. A change
-        ///   of the components of the state or of its events is noticed without that
+        /// @param formatVersion raise it whenever code outside the state's classes changes how the
+        ///   state is built. A change of those classes, or of the components of its events, is
+        ///   noticed without that
         public Builder<S, E> snapshots(Class<S> state, int formatVersion) {
             String shape = Digests.of(new Shape(state).text());
             builder.snapshots(
