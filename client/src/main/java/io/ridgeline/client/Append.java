@@ -174,7 +174,9 @@ public final class Append {
     ///
     /// @param event the event
     public Append event(EventData event) {
-        EventData added = client.correlates() ? Correlation.addTo(event) : event;
+        // A snapshot is no effect of the event that its thread happens to handle.
+        boolean isEffect = client.correlates() && !event.type().equals(ReservedNames.SNAPSHOT_TYPE);
+        EventData added = isEffect ? Correlation.addTo(event) : event;
         if (traceparent.isEmpty()) {
             traceparent = added.trace(Correlation.TRACEPARENT);
             tracestateOfEvent = added.trace(Correlation.TRACESTATE);
@@ -471,7 +473,7 @@ public final class Append {
                 last--;
             }
             cause = events.get(last);
-            added = cause.addedMetadata().orElse(added);
+            added = added.fields().isEmpty() ? cause.addedMetadata() : added;
         }
         if (change.isCancellation() || added.fields().isEmpty()) {
             return change;

@@ -40,8 +40,8 @@ record CommandId(String text, boolean mayHaveTimers) {
     /// they differ from those of commands.
     ///
     /// @param firstLoad keeps apart the transactions of tenants that choose the same id
-    IntFunction<UUID> ofTransaction(String firstLoad) {
-        return ofCommand("\n" + firstLoad);
+    IntFunction<UUID> ofTransaction(Source.OneStream firstLoad) {
+        return ofCommand("\n" + firstLoad.partitionKey() + "\n" + firstLoad.stream());
     }
 
     /// {@return the events that an earlier attempt has stored; none if its first one is trimmed}

@@ -13,9 +13,9 @@ import java.util.function.Function;
 /// });
 /// ```
 ///
-/// The transaction commits only if nothing that it has loaded has changed. Otherwise its body runs
-/// again, for up to 20 attempts, so the body must have no side effects. Each call sees the events
-/// of the earlier ones. Until the commit, those events have no position and no commit time.
+/// The transaction commits only if nothing that it has loaded has new events. Otherwise its body
+/// runs again, for up to 20 attempts, so the body must have no side effects. Each call sees the
+/// events of the earlier ones. Until the commit, those events have no position and no commit time.
 ///
 /// It takes one commit if all streams share a partition key, and is an [AppendAcross] otherwise,
 /// with its limits. Use it only in the body, and on the body's thread. Its methods block.

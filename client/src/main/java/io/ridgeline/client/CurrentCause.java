@@ -10,6 +10,9 @@ final class CurrentCause {
 
     @Nullable RecordedEvent event;
 
+    /// Whether the thread is in a handler, even one of batches, which has no single cause.
+    boolean isHandling;
+
     private CurrentCause() {}
 
     static CurrentCause ofThread() {

@@ -169,6 +169,16 @@ final class GroupBatches {
     ///
     /// @param goesOn asked before each call of the handler
     Result handle(Batch batch, BooleanSupplier goesOn) {
+        CurrentCause cause = CurrentCause.ofThread();
+        cause.isHandling = true;
+        try {
+            return handleAll(batch, goesOn);
+        } finally {
+            cause.isHandling = false;
+        }
+    }
+
+    private Result handleAll(Batch batch, BooleanSupplier goesOn) {
         long began = System.nanoTime();
         List<RecordedEvent> events = batch.events();
         Result together = takesSeveral ? handleTogether(batch, goesOn) : new Result(0, null);

@@ -11,9 +11,12 @@ record MetadataSource(@Nullable MetadataProvider provider, Set<String> propagate
     ///
     /// @param own the fields of the single command
     AddedMetadata forCommand(AddedMetadata own) {
-        RecordedEvent cause = CurrentCause.ofThread().event;
+        CurrentCause current = CurrentCause.ofThread();
+        RecordedEvent cause = current.event;
         Map<String, String> provided =
-                provider == null || cause != null ? Map.of() : provider.metadata();
+                provider == null || cause != null || current.isHandling
+                        ? Map.of()
+                        : provider.metadata();
         AddedMetadata added = own.orElse(AddedMetadata.of(provided, propagated));
         boolean inherits = cause != null && !Correlation.propagatedFields(cause).isEmpty();
         return inherits || !added.equals(AddedMetadata.NONE)

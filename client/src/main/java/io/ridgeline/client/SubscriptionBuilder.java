@@ -342,10 +342,13 @@ public final class SubscriptionBuilder {
         return events -> {
             long beganNanos = System.nanoTime();
             boolean hasFailed = true;
+            CurrentCause cause = CurrentCause.ofThread();
+            cause.isHandling = true;
             try {
                 handler.onEvents(events);
                 hasFailed = false;
             } finally {
+                cause.isHandling = false;
                 feeds.options()
                         .observers()
                         .onSubscriptionBatch(

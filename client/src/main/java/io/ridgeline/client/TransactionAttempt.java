@@ -1,9 +1,12 @@
 package io.ridgeline.client;
 
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
@@ -15,10 +18,12 @@ import org.jspecify.annotations.Nullable;
 /// append for each partition key. For one thread.
 final class TransactionAttempt {
     private final RidgelineClient client;
+    private final @Nullable CommandId id;
     private final TransactionTurns turns;
     private final Thread thread = Thread.currentThread();
     private final Map<String, Append> parts = new LinkedHashMap<>();
     private final Map<Source.OneStream, Long> nextVersions = new LinkedHashMap<>();
+    private final Map<Source.OneStream, KnownAggregate.Revision> revisions = new HashMap<>();
     private final Map<List<Object>, Loaded<?>> loaded = new LinkedHashMap<>();
     private final List<BooleanSupplier> areUnchanged = new ArrayList<>();
     private final List<NewEvent> events = new ArrayList<>();
@@ -27,7 +32,7 @@ final class TransactionAttempt {
     private final Map<List<Object>, NewTimer> timers = new LinkedHashMap<>();
 
     private AddedMetadata metadata;
-    private String firstLoad = "";
+    private Source.@Nullable OneStream firstLoad;
     private boolean isOpen = true;
 
     private record NewEvent(
@@ -79,7 +84,12 @@ final class TransactionAttempt {
     }
 
     /// @param metadata that of the provider and the cause
-    TransactionAttempt(RidgelineClient client, TransactionTurns turns, AddedMetadata metadata) {
+    TransactionAttempt(
+            RidgelineClient client,
+            @Nullable CommandId id,
+            TransactionTurns turns,
+            AddedMetadata metadata) {
+        this.id = id;
         this.client = client;
         this.turns = turns;
         this.metadata = metadata;
@@ -102,7 +112,12 @@ final class TransactionAttempt {
         AddedMetadata own = aggregates.options().metadata();
         long version = nextVersions.getOrDefault(stream, 0L);
         List<NewEvent> added = new ArrayList<>();
-        for (EventData event : decided.events()) {
+        IntFunction<UUID> ids = ids();
+        for (EventData decidedEvent : decided.events()) {
+            EventData event =
+                    ids == null
+                            ? decidedEvent
+                            : decidedEvent.withId(ids.apply(events.size() + added.size()));
             EventData timed = AppendedEvents.timed(own.orElse(metadata).addTo(event), client.now());
             RecordedEvent unsent = AppendedEvents.unsent(stream, timed, version++);
             state = aggregates.evolve().apply(state, unsent);
@@ -133,6 +148,7 @@ final class TransactionAttempt {
         loaded.put(name, aggregate);
         areUnchanged.add(() -> aggregates.states().latest(source, seen).hasSameEvents(seen));
         if (nextVersions.putIfAbsent(stream, seen.version() + 1) == null) {
+            revisions.put(stream, seen.revision());
             part.stream(stream.stream()).expect(Expect.version(seen.version()));
         }
         return aggregate;
@@ -157,8 +173,8 @@ final class TransactionAttempt {
     }
 
     private Append partOf(String partitionKey, String stream) {
-        if (firstLoad.isEmpty()) {
-            firstLoad = partitionKey + "\n" + stream;
+        if (firstLoad == null) {
+            firstLoad = new Source.OneStream(stream, partitionKey);
         }
         return parts.computeIfAbsent(partitionKey, key -> client.append(stream).partitionKey(key));
     }
@@ -183,9 +199,9 @@ final class TransactionAttempt {
         isOpen = false;
     }
 
-    /// {@return the key and the stream that the body has loaded first; empty for none}
-    String firstLoad() {
-        return firstLoad;
+    /// {@return the ids of the events by their places; null without a command id or a load}
+    @Nullable IntFunction<UUID> ids() {
+        return id == null || firstLoad == null ? null : id.ofTransaction(firstLoad);
     }
 
     /// {@return the streams that the body has loaded, with their effective keys}
@@ -208,15 +224,18 @@ final class TransactionAttempt {
     }
 
     /// Sends the events and timers. Call it once.
-    ///
-    /// @param ids returns the id for a place in the transaction; null if it has no id
-    CommandTransaction.Result commit(@Nullable IntFunction<UUID> ids) {
+    CommandTransaction.Result commit() {
+        IntFunction<UUID> ids = ids();
         List<UUID> order = new ArrayList<>();
+        Set<String> keys = new HashSet<>();
         for (NewEvent event : events) {
-            EventData data = event.own.orElse(metadata).addTo(event.data);
-            data = ids == null ? data : data.withId(ids.apply(order.size()));
-            order.add(data.id());
-            appendTo(event.stream).event(data);
+            order.add(event.data.id());
+            Append append =
+                    appendTo(event.stream).event(event.own.orElse(metadata).addTo(event.data));
+            if (keys.add(event.stream.partitionKey())) {
+                // Nodes check this only for the stream of a key's first event.
+                append.expectRevision(Objects.requireNonNull(revisions.get(event.stream)));
+            }
         }
         int place = 0;
         for (NewTimer timer : timers.values()) {

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Runs the body of a [CommandTransaction] until it commits, is refused, or turns out to be a
@@ -44,7 +45,7 @@ final class TransactionRun {
         try (TransactionTurns turns = new TransactionTurns(client.timeout())) {
             int restarts = 0;
             for (int count = 1; ; turns.takeAll()) {
-                TransactionAttempt attempt = new TransactionAttempt(client, turns, metadata);
+                TransactionAttempt attempt = new TransactionAttempt(client, id, turns, metadata);
                 RuntimeException refusal = runBody(attempt);
                 if (turns.hasMissed() && restarts++ < RESTARTS_MAX) {
                     continue;
@@ -81,25 +82,26 @@ final class TransactionRun {
     }
 
     private CommandTransaction.Result commit(TransactionAttempt attempt) {
-        if (id == null) {
-            CommandTransaction.Result result = attempt.commit(null);
+        IntFunction<UUID> ids = attempt.ids();
+        if (ids == null) {
+            CommandTransaction.Result result = attempt.commit();
             // The client itself may have sent the append twice.
             return new CommandTransaction.Result(result.events(), result.position(), false);
         }
-        IntFunction<UUID> ids = id.ofTransaction(attempt.firstLoad());
-        // Ids are unique only within a key, and an earlier attempt may have begun with another one.
+        // Ids are unique only within a key, and an earlier attempt may have begun with any other.
+        // One
+        // that is still under way either has the same first event as this one, or will conflict.
         boolean isRepeat =
-                attempt.streams().stream()
-                        .map(Source.OneStream::partitionKey)
-                        .distinct()
-                        .filter(key -> !key.equals(attempt.firstKey()))
-                        .map(key -> client.getAsync(ids.apply(0), key))
-                        .toList()
-                        .stream()
-                        .anyMatch(lookup -> RidgelineClient.await(lookup).isPresent());
+                client.get(ids.apply(0)).isPresent()
+                        || isTakenUnseen(
+                                attempt.streams().stream()
+                                        .limit(1)
+                                        .filter(first ->
+                                                !first.partitionKey().equals(attempt.firstKey())),
+                                ids);
         if (!isRepeat) {
             try {
-                CommandTransaction.Result result = attempt.commit(ids);
+                CommandTransaction.Result result = attempt.commit();
                 if (!result.isRepeat()) {
                     return result;
                 }
@@ -113,12 +115,10 @@ final class TransactionRun {
     /// A repeat decides on later states than the first attempt, and may find nothing to do.
     private CommandTransaction.Result withoutCommit(
             TransactionAttempt attempt, @Nullable RuntimeException refusal) {
-        if (id != null && !attempt.firstLoad().isEmpty()) {
-            IntFunction<UUID> ids = id.ofTransaction(attempt.firstLoad());
+        IntFunction<UUID> ids = attempt.ids();
+        if (ids != null) {
             List<RecordedEvent> stored = CommandId.storedEvents(client, ids, "");
-            if (!stored.isEmpty()
-                    || attempt.streams().stream()
-                            .anyMatch(stream -> id.isTakenUnseen(client, stream, ids.apply(0)))) {
+            if (!stored.isEmpty() || isTakenUnseen(attempt.streams().stream(), ids)) {
                 return repeatOf(stored);
             }
         }
@@ -126,6 +126,12 @@ final class TransactionRun {
             throw refusal;
         }
         return new CommandTransaction.Result(List.of(), Position.START, false);
+    }
+
+    /// {@return whether the first attempt has stored only timers, or is trimmed}
+    private boolean isTakenUnseen(Stream<Source.OneStream> streams, IntFunction<UUID> ids) {
+        return id != null
+                && streams.anyMatch(stream -> id.isTakenUnseen(client, stream, ids.apply(0)));
     }
 
     private CommandTransaction.Result repeatOf(List<RecordedEvent> stored) {

@@ -51,7 +51,7 @@ record ContractCheck(RecordCodec<?> codec, List<ContractEntry> recorded) {
                                     type.record());
                 }
             }
-            return reading.misfit()
+            return reading.misfit(false)
                     .or(() ->
                             isSameSchema ? changedValue(entry, reading.value()) : Optional.empty())
                     .or(() -> isSameSchema ? changedConstant(entry, type) : Optional.empty())

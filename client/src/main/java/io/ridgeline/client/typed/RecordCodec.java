@@ -28,7 +28,7 @@ record RecordCodec<E>(JsonMapping json, EventTypes<E> types) {
             data = json.write(event);
             // An event that cannot be read would block its stream for good.
             RecordReading copy = new RecordReading(json, data, type);
-            loss = RoundTrip.lossOf(event, copy).or(copy::misfit);
+            loss = RoundTrip.lossOf(event, copy).or(() -> copy.misfit(true));
         } catch (RuntimeException e) {
             throw new EventMappingException(
                     "cannot convert %s to JSON and back%s: %s"
@@ -114,7 +114,7 @@ record RecordCodec<E>(JsonMapping json, EventTypes<E> types) {
                             .formatted(schemaOf(event), missing),
                     null);
         }
-        Optional<String> misfit = reading.misfit();
+        Optional<String> misfit = reading.misfit(true);
         if (misfit.isPresent()) {
             throw unreadable(event, type, misfit.get(), null);
         }

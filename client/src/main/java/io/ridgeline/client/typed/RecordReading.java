@@ -20,6 +20,7 @@ final class RecordReading {
     private final List<Gap> gaps;
     private @Nullable JsonElement stored;
     private @Nullable JsonElement rewritten;
+    private boolean isUnwritable;
 
     /// @throws RuntimeException if the mapping refuses the data
     RecordReading(JsonMapping json, byte[] data, RecordType type) {
@@ -101,15 +102,25 @@ final class RecordReading {
 
     /// {@return why the data may not be this record's} That is so if one of its objects both lacks
     /// a property and has an unknown one, as after a renaming.
-    Optional<String> misfit() {
+    ///
+    /// @param mayOmitNulls whether the writer may have had null in a component. A mapper that
+    ///   leaves out nulls then writes the same as a record without that component
+    Optional<String> misfit(boolean mayOmitNulls) {
         for (Gap gap : gaps) {
             List<String> unknown = unknownIn(gap);
             List<String> lacking = unknown.isEmpty() ? List.of() : missingIn(gap);
-            if (!lacking.isEmpty()) {
+            if (lacking.stream()
+                    .anyMatch(name -> !mayOmitNulls || !mayBeOmitted(gap, name, unknown))) {
                 return Optional.of(describeRename(gap, unknown, lacking));
             }
         }
         return Optional.empty();
+    }
+
+    private boolean mayBeOmitted(Gap gap, String name, List<String> unknown) {
+        return !JsonTrees.objectAt(rewritten(), gap.pointer()).has(name)
+                && !isUnwritable
+                && unknown.stream().noneMatch(key -> isSameName(key, name));
     }
 
     private static String describeRename(Gap gap, List<String> unknown, List<String> lacking) {
@@ -159,6 +170,7 @@ final class RecordReading {
             } catch (RuntimeException e) {
                 // A getter may fail on a missing component, which does not make the data wrong.
                 rewritten = new JsonObject();
+                isUnwritable = true;
             }
         }
         return rewritten;

@@ -158,7 +158,8 @@ class ReadingTest {
         assertThat(events.read(Closed.class, json("{'reason':'late'}")))
                 .isEqualTo(new Closed(null));
         assertThat(events.read(Emptied.class, json("{'reason':'late'}"))).isEqualTo(new Emptied());
-        assertThat(events.read(Noted.class, "{}")).isEqualTo(new Noted(null));
+        // A mapper that leaves out nulls writes this for a record with a further component.
+        assertThat(events.read(Noted.class, json("{'author':'Ann'}"))).isEqualTo(new Noted(null));
         assertThat(events.read(Added.class, json("{'item':'tea','note':'once stored'}")))
                 .isEqualTo(new Added("tea", 0, null, null));
     }
@@ -171,9 +172,6 @@ class ReadingTest {
         assertThatThrownBy(() ->
                         events.read(Added.class, json("{'prices':[{'cents':5,'unit':'EUR'}]}")))
                 .hasMessageContaining("has [unit] in /prices/0, but not [currency]");
-        // A null that the mapper has left out cannot be told from a renamed component.
-        assertThatThrownBy(() -> events.read(Noted.class, json("{'author':'Ann'}")))
-                .hasMessageContaining("has [author], but not [note]");
     }
 
     @JsonIgnoreProperties("gone")

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ridgeline.client.Aggregate;
 import io.ridgeline.client.Aggregates;
 import io.ridgeline.client.CommandTransaction;
+import io.ridgeline.client.Erase;
 import io.ridgeline.client.EventData;
 import io.ridgeline.client.MissingEventsException;
 import io.ridgeline.client.PendingTimer;
@@ -285,6 +286,38 @@ class AggregateTransactionsIT {
         assertThat(typed.transaction("t", body).isRepeat()).isTrue();
         assertThat(read(prefix + "b")).map(RecordedEvent::type).containsExactly("Booked", "Due");
         assertThat(client.timers().pending(prefix + "b", keyOf(prefix + "b"))).isEmpty();
+    }
+
+    @Test
+    void aRepeatIsNoticedEvenIfItWouldWriteToAnotherKey() {
+        Consumer<TypedTransaction> body =
+                tx ->
+                        tx.execute(
+                                accounts, "payee-" + tx.load(accounts, "order"), it -> book(it, 5));
+        typed.transaction("pay", body);
+        deposit("order", 1);
+
+        assertThat(typed.transaction("pay", body).eventsOf(accounts, "payee-0")).hasSize(1);
+        assertThat(balances("payee-0", "payee-1")).containsExactly(5, 0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 10})
+    void anErasureBeforeTheCommitIsAConflict(int cacheSize) {
+        TypedAggregates<Integer, Event> own =
+                events.aggregates(0, AggregateTransactionsIT::apply).cacheSize(cacheSize).build();
+        String stream = "erased-" + cacheSize;
+        deposit(stream, 5);
+        AtomicInteger runs = new AtomicInteger();
+        typed.transaction(tx -> {
+            tx.execute(own, stream, balance -> book(0, balance + 1));
+            if (runs.incrementAndGet() == 1) {
+                client.erasures().erase(Erase.stream(stream));
+            }
+        });
+
+        assertThat(runs).hasValue(2);
+        assertThat(balances(stream)).containsExactly(1);
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.ridgeline.it.workflows;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.ridgeline.client.Correlation;
 import io.ridgeline.client.Erase;
@@ -27,6 +28,7 @@ import io.ridgeline.testkit.TestStore;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -133,6 +135,54 @@ class CommandMetadataIT {
         assertThat(Correlation.correlationId(stored.get(1)))
                 .isEqualTo(stored.get(0).id().toString());
         assertThat(Correlation.field(stored.get(2), "$timer")).contains("t");
+    }
+
+    @Test
+    void aTimerHasTheFieldsOfItsOwnCallInATransaction() {
+        typed.transaction(tx -> {
+            tx.execute(counts, "a", "key", _ -> NOTE);
+            tx.executeWithTimers(
+                    counts.withMetadata(Map.of("user", "bob")),
+                    "b",
+                    "key",
+                    _ -> Changes.ofTimer(TIMER));
+        });
+
+        assertThat(client.timers().pending("b", "key").getFirst().tags())
+                .containsExactly(new Tag("metadata.user", "bob"));
+    }
+
+    @Test
+    void aHandlerOfBatchesDoesNotAskTheProvider() {
+        client.append("in").event("Asked", "{}").send();
+        try (GroupMember _ =
+                client.group("batches")
+                        .streamPrefix("in")
+                        .startBatches((_, _) -> counts.execute("a", _ -> NOTE))) {
+            store.awaitIdle(PATIENCE);
+        }
+
+        assertThat(read("a")).map(CommandMetadataIT::fields).containsExactly("- -");
+    }
+
+    @Test
+    void aSnapshotInheritsNoFields() {
+        counts.execute("cause", _ -> NOTE);
+        try (RidgelineClient correlating =
+                        RidgelineClient.builder().servers(store.servers()).correlate().build();
+                var _ = Correlation.causedBy(read("cause").getFirst())) {
+            TypedClient.of(correlating)
+                    .events(Event.class)
+                    .aggregates(0, (count, _) -> count + 1)
+                    .snapshots(Integer.class, 1)
+                    .snapshotEvery(1)
+                    .build()
+                    .execute("a", _ -> List.of(new Noted("1"), new Noted("2")));
+            await().atMost(PATIENCE)
+                    .until(
+                            () -> client.read(Source.stream("$snapshot/a", "a")).first(),
+                            Optional::isPresent);
+        }
     }
 
     @Test
