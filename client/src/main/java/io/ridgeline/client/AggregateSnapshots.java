@@ -1,6 +1,10 @@
 package io.ridgeline.client;
 
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
 import io.ridgeline.api.forms.ReservedNames;
+import io.ridgeline.client.internal.MetadataFields;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -12,6 +16,10 @@ import java.util.concurrent.ConcurrentHashMap;
 /// logged, since the events can always be read instead. Thread-safe.
 final class AggregateSnapshots<S> {
     private static final System.Logger LOG = System.getLogger(Aggregates.class.getName());
+
+    /// Marks the snapshot of a stream with placeholders. Release 0.5.0 leaves them out without a
+    /// check, and does not write this field.
+    private static final String CHECKED = "placeholdersChecked";
 
     private final RidgelineClient client;
     private final SnapshotFormat<S> format;
@@ -36,7 +44,10 @@ final class AggregateSnapshots<S> {
                     .atLeast(Position.START)
                     .backward()
                     .first()
-                    .flatMap(format::decode);
+                    .flatMap(snapshot ->
+                            format.decode(snapshot)
+                                    .filter(known ->
+                                            !hasPlaceholders(known) || isChecked(snapshot)));
         } catch (RuntimeException e) {
             warn("read", subject, e);
             return Optional.empty();
@@ -60,7 +71,7 @@ final class AggregateSnapshots<S> {
                     client.append(nameOf(subject))
                             .partitionKey(subject.partitionKey())
                             .expectRevision(known.revision())
-                            .event(format.encode(known, last))
+                            .event(marked(format.encode(known, last), known))
                             .sendAsync()
                             .whenComplete((done, failure) -> {
                                 if (failure != null) {
@@ -70,6 +81,25 @@ final class AggregateSnapshots<S> {
         } catch (RuntimeException e) {
             warn("store", subject, e);
         }
+    }
+
+    private static boolean hasPlaceholders(KnownAggregate<?> known) {
+        return known.revision().erasureNotices() + known.revision().skippedEvents() > 0;
+    }
+
+    private static boolean isChecked(RecordedEvent snapshot) {
+        return MetadataFields.read(snapshot.metadata()).orElse(Map.of()).containsKey(CHECKED);
+    }
+
+    private static EventData marked(EventData snapshot, KnownAggregate<?> known) {
+        if (!hasPlaceholders(known)) {
+            return snapshot;
+        }
+        JsonObject fields =
+                JsonParser.parseString(new String(snapshot.metadata(), StandardCharsets.UTF_8))
+                        .getAsJsonObject();
+        fields.addProperty(CHECKED, "true");
+        return snapshot.withMetadata(fields.toString());
     }
 
     private static String nameOf(Source.OneStream subject) {

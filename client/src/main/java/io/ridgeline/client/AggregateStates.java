@@ -53,17 +53,15 @@ final class AggregateStates<S> {
 
     /// {@return the state after the events up to a version that were committed up to a time}
     Aggregate<S> asOf(Source.OneStream source, long lastVersion, Instant time) {
-        StreamHistory history = new StreamHistory(client, source);
-        missing.applyTo(
-                history.before(lastVersion == Long.MAX_VALUE ? lastVersion : lastVersion + 1));
-        Aggregate<S> aggregate = new Aggregate<>(initial, -1);
-        while (history.peek()
-                .filter(event -> !event.commitTime().orElse(Instant.MIN).isAfter(time))
-                .isPresent()) {
-            RecordedEvent event = history.next();
-            aggregate = new Aggregate<>(evolve.apply(aggregate.state(), event), event.version());
+        StreamHistory history =
+                missing.restrict(new StreamHistory(client, source))
+                        .before(lastVersion == Long.MAX_VALUE ? lastVersion : lastVersion + 1)
+                        .until(event -> event.commitTime().orElse(Instant.MIN).isAfter(time));
+        S state = initial;
+        while (history.hasNext()) {
+            state = missing.apply(evolve, state, history.next());
         }
-        return aggregate;
+        return new Aggregate<>(state, history.lastVersion());
     }
 
     /// {@return a state that may lack the newest events} The conditions of an append find that out.
@@ -181,8 +179,9 @@ final class AggregateStates<S> {
             long lastVersion) {
         int interruptions = client.interruptions();
         StreamHistory history =
-                new StreamHistory(client, source).unchecked(linearizable).reaching(lastVersion);
-        missing.applyTo(history);
+                missing.restrict(new StreamHistory(client, source))
+                        .unchecked(linearizable)
+                        .reaching(lastVersion);
         if (known.last() == null) {
             history.from(known.version() + 1);
         } else {
@@ -198,9 +197,11 @@ final class AggregateStates<S> {
         boolean hasNewerSchema = known.hasNewerSchema();
         while (history.hasNext()) {
             RecordedEvent event = history.next();
-            state = evolve.apply(state, event);
-            types = including(types, event);
-            hasNewerSchema |= evolve instanceof TypedFold<S> typed && typed.isNewer(event);
+            state = missing.apply(evolve, state, event);
+            if (!event.isSkipped()) {
+                types = including(types, event);
+                hasNewerSchema |= evolve instanceof TypedFold<S> typed && typed.isNewer(event);
+            }
         }
         // A state that is continued still includes the events that a trim has deleted since.
         Revision revision =

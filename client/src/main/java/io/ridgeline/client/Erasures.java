@@ -16,6 +16,7 @@ import java.util.List;
 /// `eraser`, a finished upgrade, and a quorum of every partition.
 public final class Erasures {
     private static final int EXAMPLES_MAX = 10;
+    private static final int PARTLY_ERASED_MAX = 1_000;
 
     private final UnaryCalls calls;
 
@@ -77,10 +78,17 @@ public final class Erasures {
                         .distinct()
                         .limit(EXAMPLES_MAX)
                         .toList(),
-                isLowerBound);
+                isLowerBound,
+                responses.stream()
+                        .flatMap(each -> each.getPartlyErasedStreamsList().stream())
+                        .distinct()
+                        .sorted()
+                        .limit(PARTLY_ERASED_MAX)
+                        .toList());
     }
 
-    /// {@return the number of events that [#erase] would erase, without erasing them}
+    /// {@return the number of events that [#erase] would erase, and the streams that it would leave
+    /// partly erased} Changes nothing.
     public EraseResult preview(Erase events) {
         List<EraseResponse> responses = events.toRequests(true).stream().map(this::ask).toList();
         return sum(responses, responses.stream().anyMatch(EraseResponse::getHasMore));

@@ -5,6 +5,7 @@ import static io.ridgeline.api.v1.ReadResponse.EVENTS_FIELD_NUMBER;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.ridgeline.api.v1.PartitionPosition;
 import io.ridgeline.api.v1.ReadResponse;
+import io.ridgeline.api.v1.RemovedEvent;
 import io.ridgeline.api.v1.SubscribeFrame.PartitionEnded;
 import io.ridgeline.api.wire.MalformedProtoException;
 import io.ridgeline.api.wire.ProtoReader;
@@ -16,6 +17,7 @@ import io.ridgeline.client.internal.OrderedPlace;
 import io.ridgeline.client.internal.QueriedPlaces;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// An iterator over the events of a [Read]. Fetches a limited number of events ahead, and resumes
@@ -23,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 public final class EventIterator implements Iterator<RecordedEvent>, AutoCloseable {
     private final Feed feed;
     private final Cursor cursor;
+    private final Set<RemovedEvent.Cause> refused;
     private final ClientObserver observer;
     private final long beganNanos = System.nanoTime();
     private boolean isReported;
@@ -31,9 +34,16 @@ public final class EventIterator implements Iterator<RecordedEvent>, AutoCloseab
     private byte @Nullable [] message;
     private @Nullable ProtoReader reader;
     private @Nullable RecordedEvent next;
+    private @Nullable RemovedEvent missing;
     private boolean ended;
 
-    EventIterator(Feed feed, Cursor cursor, long limit, ClientObserver observer) {
+    EventIterator(
+            Feed feed,
+            Cursor cursor,
+            long limit,
+            Set<RemovedEvent.Cause> refused,
+            ClientObserver observer) {
+        this.refused = refused;
         this.observer = observer;
         this.feed = feed;
         this.cursor = cursor;
@@ -66,6 +76,9 @@ public final class EventIterator implements Iterator<RecordedEvent>, AutoCloseab
                 close();
             }
         }
+        if (next == null && missing != null) {
+            throw MissingEventsException.inQuery(missing);
+        }
         return next != null && !ended;
     }
 
@@ -82,6 +95,13 @@ public final class EventIterator implements Iterator<RecordedEvent>, AutoCloseab
         next = null;
         returned++;
         return event;
+    }
+
+    private void onRemoved(RemovedEvent event) {
+        boolean isTrimmed = event.getCause() == RemovedEvent.Cause.TRIMMED;
+        if (refused.contains(isTrimmed ? RemovedEvent.Cause.TRIMMED : RemovedEvent.Cause.ERASED)) {
+            missing = event;
+        }
     }
 
     private void report(@Nullable ErrorCode failure) {
@@ -105,6 +125,10 @@ public final class EventIterator implements Iterator<RecordedEvent>, AutoCloseab
                 }
                 if (field == ReadResponse.POSITION_FIELD_NUMBER) {
                     cursor.acceptSearched(PartitionPosition.parseFrom(current.bytes()));
+                    continue;
+                }
+                if (field == ReadResponse.REMOVED_FIELD_NUMBER) {
+                    onRemoved(RemovedEvent.parseFrom(current.bytes()));
                     continue;
                 }
                 if (field == ReadResponse.ENDED_FIELD_NUMBER) {

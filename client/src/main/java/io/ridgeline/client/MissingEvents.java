@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /// The missing events that an application accepts in one kind of state.
 ///
 /// @param onErased returns the state after the placeholder of an erased or skipped event; null if
-///   such a placeholder is an error
+///   such a placeholder is an error, unless its stream was wholly erased
 /// @param refusesPlaceholders whether even a wholly erased stream is an error
 record MissingEvents<S>(
         boolean allowsTrimmed,
@@ -35,12 +35,27 @@ record MissingEvents<S>(
                 + (refusesPlaceholders ? ";complete" : "");
     }
 
-    void applyTo(StreamHistory history) {
+    /// {@return the state after an event or a placeholder of a restricted history}
+    S apply(BiFunction<S, RecordedEvent, S> evolve, S state, RecordedEvent event) {
+        return (onErased != null && event.isSkipped() ? onErased : evolve).apply(state, event);
+    }
+
+    /// {@return the read of a query, which fails for the removed matches that are not accepted}
+    Read restrict(Read read) {
+        if (!allowsTrimmed) {
+            read.refuseTrimmed();
+        }
+        return onErased == null ? read.refuseErased() : read;
+    }
+
+    /// {@return the history, which fails for the missing events that are not accepted}
+    StreamHistory restrict(StreamHistory history) {
         if (allowsTrimmed) {
             history.allowTrimmed();
         }
-        if (refusesPlaceholders) {
-            history.refusePlaceholders();
+        if (onErased != null) {
+            history.includePlaceholders();
         }
+        return refusesPlaceholders ? history.refusePlaceholders() : history;
     }
 }

@@ -25,7 +25,10 @@ record QueryStates<S>(
 
     /// {@return the state after the matches that follow a known state}
     Seen<S> catchUp(Query query, Seen<S> seen, boolean linearizable) {
-        Read read = client.read(Source.key(partitionKey)).matching(query).after(seen.position);
+        Read read =
+                missing.restrict(client.read(Source.key(partitionKey)))
+                        .matching(query)
+                        .after(seen.position);
         S state = seen.state;
         long matches = seen.matches;
         try (EventIterator events =

@@ -10,6 +10,7 @@ import io.ridgeline.api.v1.ReadAllRequest;
 import io.ridgeline.api.v1.ReadPartitionRequest;
 import io.ridgeline.api.v1.ReadQueryRequest;
 import io.ridgeline.api.v1.ReadStreamRequest;
+import io.ridgeline.api.v1.RemovedEvent;
 import io.ridgeline.client.internal.Cursor;
 import io.ridgeline.client.internal.Failure;
 import io.ridgeline.client.internal.FailureException;
@@ -20,7 +21,9 @@ import io.ridgeline.client.internal.PositionCodec;
 import io.ridgeline.client.internal.Slots;
 import io.ridgeline.client.internal.Utf8;
 import java.time.Instant;
+import java.util.EnumSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.Spliterator;
 import java.util.Spliterators;
@@ -48,6 +51,9 @@ public final class Read {
 
     /// The start in the cluster order, given whether the read goes backward.
     private @Nullable Function<Boolean, OrderStart> orderStart;
+
+    /// `ERASED` stands for all causes but `TRIMMED`.
+    private final Set<RemovedEvent.Cause> refused = EnumSet.noneOf(RemovedEvent.Cause.class);
 
     private long limit = -1;
     private boolean backward;
@@ -180,7 +186,38 @@ public final class Read {
             throw new IllegalStateException(
                     "the notices of a stream are not in that stream; use its partition key, or all events");
         }
+        return includingNotices();
+    }
+
+    Read includingNotices() {
         filter.setErasureNotices(true);
+        return this;
+    }
+
+    /// Ends the read of a partition key with a [MissingEventsException] if a trimmed event may have
+    /// matched its [query][#matching], even one before the start of the read. A trimmed event loses
+    /// its tags when its space is freed, and then counts if its type fits. A read that reaches its
+    /// [#limit] checks nothing. By default, trimmed events are left out.
+    ///
+    /// @throws IllegalStateException unless the source is a partition key
+    public Read refuseTrimmed() {
+        return refuse(RemovedEvent.Cause.TRIMMED);
+    }
+
+    /// Like [#refuseTrimmed], but for skipped and erased events. An erased event has no tags, so it
+    /// counts if its type fits, unless its stream was wholly erased.
+    ///
+    /// @throws IllegalStateException unless the source is a partition key
+    public Read refuseErased() {
+        return refuse(RemovedEvent.Cause.ERASED);
+    }
+
+    private Read refuse(RemovedEvent.Cause cause) {
+        if (!(source instanceof Source.OneKey)) {
+            throw new IllegalStateException(
+                    "only the read of a partition key can refuse removed events; for a stream, use history()");
+        }
+        refused.add(cause);
         return this;
     }
 
@@ -285,7 +322,9 @@ public final class Read {
                             }
                         },
                         false);
-        self[0] = new EventIterator(feed, cursor, limit, feeds.options().observers());
+        self[0] =
+                new EventIterator(
+                        feed, cursor, limit, Set.copyOf(refused), feeds.options().observers());
         return self[0];
     }
 
@@ -355,6 +394,7 @@ public final class Read {
             ReadQueryRequest.Builder request =
                     ReadQueryRequest.newBuilder()
                             .setPartitionKey(one.partitionKey())
+                            .setReportsRemoved(!refused.isEmpty())
                             .setFilter(filter)
                             .setConsistency(consistency)
                             .setVisible(PositionCodec.encode(visible));

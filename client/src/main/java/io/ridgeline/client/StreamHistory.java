@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.Spliterator;
 import java.util.Spliterators;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
@@ -17,13 +18,23 @@ import org.jspecify.annotations.Nullable;
 /// client.history("account-7", "").from(snapshot.version() + 1).forEachRemaining(state::apply);
 /// ```
 ///
-/// It includes all events that were acknowledged before, and leaves out
-/// [placeholders][RecordedEvent#isSkipped]. Iterating blocks, and throws [MissingEventsException]
-/// or [RidgelineException]. No call stays open between pages, so it needs no closing. Set the
-/// options first. For one thread at a time.
+/// It includes all events that were acknowledged before. By default, it fails at a trimmed event,
+/// and at the [placeholder][RecordedEvent#isSkipped] of a skipped or erased one. The exception is a
+/// stream that was wholly erased: its history has only the events that were appended afterwards.
+///
+/// Iterating blocks, and throws [MissingEventsException] or [RidgelineException]. No call stays
+/// open between pages, so it needs no closing. Set the options first. For one thread at a time.
 public final class StreamHistory implements Iterator<RecordedEvent> {
     private static final int PAGE_EVENTS_MAX = 1_024;
     private static final int PAGE_BYTES_MAX = 8 << 20;
+
+    /// The treatment of erased and skipped events.
+    private enum Placeholders {
+        REFUSED,
+        ONLY_IF_WHOLLY_ERASED,
+        LEFT_OUT,
+        INCLUDED
+    }
 
     private final RidgelineClient client;
     private final Source.OneStream source;
@@ -36,8 +47,12 @@ public final class StreamHistory implements Iterator<RecordedEvent> {
     /// The stream is known to have had this version before the last page was asked for.
     private long knownLastVersion = -1;
 
+    /// The versions below it are known to be those of a wholly erased stream.
+    private long erasedEnd;
+
     private boolean allowsTrimmed;
-    private boolean refusesPlaceholders;
+    private Placeholders placeholders = Placeholders.ONLY_IF_WHOLLY_ERASED;
+    private Predicate<RecordedEvent> isBeyondEnd = event -> false;
     private boolean isLinearizable = true;
     private boolean checksEnd = true;
     private boolean isLastPage;
@@ -66,6 +81,13 @@ public final class StreamHistory implements Iterator<RecordedEvent> {
         return this;
     }
 
+    /// Stops before the first event or placeholder that satisfies a condition, such as a later
+    /// commit time. Unlike `takeWhile`, this does not fail if that event is erased or skipped.
+    public StreamHistory until(Predicate<RecordedEvent> isBeyond) {
+        isBeyondEnd = isBeyond;
+        return this;
+    }
+
     /// Continues past trimmed events, and [counts them][#trimmedEvents]. By default, they cause a
     /// [MissingEventsException].
     public StreamHistory allowTrimmed() {
@@ -73,11 +95,22 @@ public final class StreamHistory implements Iterator<RecordedEvent> {
         return this;
     }
 
-    /// Fails with a [MissingEventsException] at an event that is skipped or erased. By default,
-    /// such events are left out.
-    public StreamHistory refusePlaceholders() {
-        refusesPlaceholders = true;
+    /// Leaves out erased and skipped events. By default, they cause a [MissingEventsException],
+    /// unless the stream was wholly erased.
+    public StreamHistory allowErased() {
+        placeholders = Placeholders.LEFT_OUT;
         return this;
+    }
+
+    /// Fails with a [MissingEventsException] even if the stream was wholly erased.
+    public StreamHistory refusePlaceholders() {
+        placeholders = Placeholders.REFUSED;
+        return this;
+    }
+
+    /// Returns the placeholders of erased and skipped events, too.
+    void includePlaceholders() {
+        placeholders = Placeholders.INCLUDED;
     }
 
     /// Saves round trips for a caller that checks the [#lastVersion] itself.
@@ -117,20 +150,30 @@ public final class StreamHistory implements Iterator<RecordedEvent> {
                 fetch();
             } else if (event.version() > nextVersion) {
                 passTrimmed(event.version());
-            } else if (!event.isSkipped()) {
+            } else if (isBeyondEnd.test(event)) {
+                return false;
+            } else if (!event.isSkipped() || placeholders == Placeholders.INCLUDED) {
                 return true;
-            } else if (refusesPlaceholders) {
-                throw new MissingEventsException(
-                        "version %d of stream %s is %s, and this reader refuses placeholders"
-                                .formatted(
-                                        nextVersion,
-                                        source.stream(),
-                                        event.isErased() ? "erased" : "skipped"));
-            } else {
+            } else if (placeholders == Placeholders.REFUSED) {
+                throw MissingEventsException.at(event, true);
+            } else if (placeholders == Placeholders.LEFT_OUT || isWhollyErased(event)) {
                 consume();
+            } else {
+                throw MissingEventsException.at(event, false);
             }
         }
         return false;
+    }
+
+    /// {@return whether the stream had only erased events at some time after this one was erased}
+    private boolean isWhollyErased(RecordedEvent placeholder) {
+        if (placeholder.version() < erasedEnd) {
+            return true;
+        } else if (!placeholder.isErased() || (consumed != null && !consumed.isErased())) {
+            return false;
+        }
+        erasedEnd = WholeErasure.endOf(client, placeholder);
+        return placeholder.version() < erasedEnd;
     }
 
     @Override
@@ -172,7 +215,8 @@ public final class StreamHistory implements Iterator<RecordedEvent> {
     }
 
     private void fetch() {
-        Read read = client.read(source).from(nextVersion).limit(PAGE_EVENTS_MAX);
+        long limit = Math.max(1, Math.min(PAGE_EVENTS_MAX, endVersion - nextVersion));
+        Read read = client.read(source).from(nextVersion).limit(limit);
         long bytes = 0;
         try (EventIterator events =
                 (isLinearizable ? read : read.atLeast(Position.START)).iterator()) {
@@ -182,7 +226,7 @@ public final class StreamHistory implements Iterator<RecordedEvent> {
                 page.add(event);
             }
         }
-        isLastPage = page.size() < PAGE_EVENTS_MAX && bytes < PAGE_BYTES_MAX;
+        isLastPage = page.size() < limit && bytes < PAGE_BYTES_MAX;
     }
 
     /// No event reveals that the last ones are missing, as after a trim of all that were left, or a
@@ -198,14 +242,13 @@ public final class StreamHistory implements Iterator<RecordedEvent> {
 
     /// Continues at the first version after a gap, if that is allowed.
     void passTrimmed(long firstVersion) {
-        if (firstVersion <= nextVersion) {
+        long next = Math.min(firstVersion, endVersion);
+        if (next <= nextVersion) {
             return;
         } else if (!allowsTrimmed) {
-            throw new MissingEventsException(
-                    "a trim has deleted versions %d to %d of stream %s, or a restore has lost them; call allowTrimmed() if the other events are enough for its state"
-                            .formatted(nextVersion, firstVersion - 1, source.stream()));
+            throw MissingEventsException.trimmed(source.stream(), nextVersion, next - 1);
         }
-        trimmedEvents += firstVersion - nextVersion;
-        nextVersion = firstVersion;
+        trimmedEvents += next - nextVersion;
+        nextVersion = next;
     }
 }

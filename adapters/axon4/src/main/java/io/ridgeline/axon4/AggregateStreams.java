@@ -40,6 +40,7 @@ final class AggregateStreams {
     private final RidgelineClient client;
     private final String context;
     private final boolean allowsTrimmed;
+    private final boolean allowsErased;
     private final boolean refusesPlaceholders;
 
     /// Saves a read before each append. An outdated entry is harmless, since the server checks the
@@ -57,7 +58,9 @@ final class AggregateStreams {
             RidgelineClient client,
             String context,
             boolean allowsTrimmed,
+            boolean allowsErased,
             boolean refusesPlaceholders) {
+        this.allowsErased = allowsErased;
         this.allowsTrimmed = allowsTrimmed;
         this.refusesPlaceholders = refusesPlaceholders;
         this.client = client;
@@ -200,7 +203,7 @@ final class AggregateStreams {
             // Gaps in the numbers make it too low, so the missing events may precede the number.
         }
         long start =
-                client.history(stream, context).allowTrimmed().stream()
+                client.history(stream, context).allowTrimmed().allowErased().stream()
                         .takeWhile(event -> StorageFormat.sequenceNumber(event) <= number)
                         .mapToLong(event ->
                                 event.version()
@@ -217,6 +220,9 @@ final class AggregateStreams {
         StreamHistory history = client.history(stream, context).from(firstVersion);
         if (allowsTrimmed) {
             history.allowTrimmed();
+        }
+        if (allowsErased) {
+            history.allowErased();
         }
         return refusesPlaceholders ? history.refusePlaceholders() : history;
     }

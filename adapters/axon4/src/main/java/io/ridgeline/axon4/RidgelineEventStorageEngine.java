@@ -64,7 +64,11 @@ public final class RidgelineEventStorageEngine extends AbstractEventStorageEngin
         offsets = client.key(context).offsets();
         aggregates =
                 new AggregateStreams(
-                        client, context, builder.allowsTrimmed, builder.refusesPlaceholders);
+                        client,
+                        context,
+                        builder.allowsTrimmed,
+                        builder.allowsErased,
+                        builder.refusesPlaceholders);
         snapshots = new Snapshots(client, context);
         imported = new ImportedIndexes(client, context, offsets);
     }
@@ -210,6 +214,7 @@ public final class RidgelineEventStorageEngine extends AbstractEventStorageEngin
         private final RidgelineClient client;
         private String context = DEFAULT_CONTEXT;
         private boolean allowsTrimmed;
+        private boolean allowsErased;
         private boolean refusesPlaceholders;
 
         private Builder(RidgelineClient client) {
@@ -231,7 +236,14 @@ public final class RidgelineEventStorageEngine extends AbstractEventStorageEngin
             return this;
         }
 
-        /// Fails to load an aggregate with a skipped or erased event, instead of leaving that out.
+        /// Loads aggregates from their other events if some are erased or skipped. Otherwise, such
+        /// an aggregate fails to load.
+        public Builder allowErased() {
+            allowsErased = true;
+            return this;
+        }
+
+        /// Fails to load even an aggregate that was wholly erased.
         public Builder refusePlaceholders() {
             refusesPlaceholders = true;
             return this;

@@ -86,10 +86,25 @@ class Axon4EngineIT {
         engine.appendEvents(createEvent("a", 0), createEvent("a", 1), poison);
         client.operations()
                 .skip(client.get(UUID.fromString(poison.getIdentifier())).orElseThrow(), "a test");
-        await().atMost(TestCluster.PATIENCE).until(() -> numbers("a", 0).size() == 2);
+        RidgelineEventStorageEngine lenient = builder().allowErased().build();
+        await().atMost(TestCluster.PATIENCE)
+                .until(() -> lenient.readEvents("a").asStream().count() == 2);
+        assertThatThrownBy(() -> numbers("a", 0)).hasMessageContaining("is skipped");
 
         engine.appendEvents(createEvent("a", 2));
-        assertThat(numbers("a", 1)).containsExactly(1L, 2L);
+        assertThat(lenient.readEvents("a", 1).asStream().map(DomainEventMessage::getSequenceNumber))
+                .containsExactly(1L, 2L);
+    }
+
+    @Test
+    void aPartlyErasedAggregateLoadsOnlyIfThatIsAllowed() {
+        DomainEventMessage<String> secret = createEvent("a", 1);
+        engine.appendEvents(createEvent("a", 0), secret, createEvent("a", 2));
+        client.erasures().erase(Erase.event(UUID.fromString(secret.getIdentifier())));
+
+        assertThatThrownBy(() -> numbers("a", 0)).hasMessageContaining("allowErased()");
+        assertThat(numbers("a", 2)).containsExactly(2L);
+        assertThat(builder().allowErased().build().readEvents("a").asStream()).hasSize(2);
     }
 
     @Test

@@ -6,6 +6,8 @@ import io.ridgeline.client.Append;
 import io.ridgeline.client.EventIterator;
 import io.ridgeline.client.KeyOffsets;
 import io.ridgeline.client.Position;
+import io.ridgeline.client.Query;
+import io.ridgeline.client.Read;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
 import java.time.Instant;
@@ -44,11 +46,19 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The methods without a [ProcessingContext] are those of Axon 5.1. Only 5.0.1 is tested.
 public final class RidgelineEventStorageEngine implements EventStorageEngine {
+    /// The trimmed events that fail a sourcing.
+    private enum Trims {
+        NONE,
+        POSSIBLE_MATCHES,
+        ALL
+    }
+
     private final RidgelineClient client;
     private final String context;
     private final EventConverter converter;
     private final KeyOffsets offsets;
-    private final boolean refusesTrimmed;
+    private final Trims trims;
+    private final boolean allowsErased;
 
     /// Creates an engine without contacting a server.
     ///
@@ -57,15 +67,17 @@ public final class RidgelineEventStorageEngine implements EventStorageEngine {
     /// @param converter converts payloads to bytes
     public RidgelineEventStorageEngine(
             RidgelineClient client, String context, EventConverter converter) {
-        this(client, context, converter, false);
+        this(client, context, converter, Trims.POSSIBLE_MATCHES, false);
     }
 
     private RidgelineEventStorageEngine(
             RidgelineClient client,
             String context,
             EventConverter converter,
-            boolean refusesTrimmed) {
-        this.refusesTrimmed = refusesTrimmed;
+            Trims trims,
+            boolean allowsErased) {
+        this.trims = trims;
+        this.allowsErased = allowsErased;
         if (context.isEmpty()) {
             throw new IllegalArgumentException("the context must not be empty");
         }
@@ -75,23 +87,53 @@ public final class RidgelineEventStorageEngine implements EventStorageEngine {
         this.offsets = client.key(context).offsets();
     }
 
-    /// {@return an engine whose sourcing fails if a trim may have deleted one of its events} All
-    /// events of a context are in one stream, and trimmed ones lose their tags. So after a trim,
-    /// every sourcing fails that begins before the first remaining event. The check costs a round
-    /// trip.
+    /// {@return an engine that sources entities from the remaining events, even if trimmed ones may
+    /// have matched} By default, that fails with a [io.ridgeline.client.MissingEventsException].
+    public RidgelineEventStorageEngine allowTrimmed() {
+        return new RidgelineEventStorageEngine(
+                client, context, converter, Trims.NONE, allowsErased);
+    }
+
+    /// {@return an engine that sources entities from the remaining events, even if erased or
+    /// skipped ones may have matched} By default, that fails with a
+    /// [io.ridgeline.client.MissingEventsException]. An erased event has no tags, so it fails all
+    /// entities whose criteria admit its type.
+    public RidgelineEventStorageEngine allowErased() {
+        return new RidgelineEventStorageEngine(client, context, converter, trims, true);
+    }
+
+    /// {@return an engine whose sourcing fails after any trim, even of events that did not match}
+    /// Every sourcing then fails that begins before the first remaining event. The check costs a
+    /// round trip.
     public RidgelineEventStorageEngine refusingTrimmed() {
-        return new RidgelineEventStorageEngine(client, context, converter, true);
+        return new RidgelineEventStorageEngine(client, context, converter, Trims.ALL, allowsErased);
+    }
+
+    /// The nodes report trimmed matches wherever a read begins, which suits only a whole history.
+    private boolean nodesCheckTrims(long firstOffset) {
+        return trims == Trims.POSSIBLE_MATCHES && firstOffset <= 0;
+    }
+
+    private Read readMatches(Query query, long firstOffset) {
+        Read read = client.read(Source.key(context)).matching(query);
+        if (nodesCheckTrims(firstOffset)) {
+            read.refuseTrimmed();
+        }
+        return allowsErased ? read : read.refuseErased();
     }
 
     private void checkTrims(long firstOffset) {
-        long trimmed = refusesTrimmed ? client.range(context, context).firstVersion() : 0;
+        if (trims == Trims.NONE || nodesCheckTrims(firstOffset)) {
+            return;
+        }
+        long trimmed = client.range(context, context).firstVersion();
         if (trimmed > 0
                 && client.read(Source.stream(context))
                         .first()
                         .filter(first -> offsets.of(first) <= firstOffset)
                         .isEmpty()) {
             throw new IllegalStateException(
-                    "a trim has deleted the first %d events of %s; omit refusingTrimmed() if no entity needs them"
+                    "a trim has deleted the first %d events of %s; call allowTrimmed() if no entity needs them"
                             .formatted(trimmed, context));
         }
     }
@@ -116,15 +158,12 @@ public final class RidgelineEventStorageEngine implements EventStorageEngine {
 
     /// {@return the existing events that match, followed by an entry with the consistency marker}
     public MessageStream<EventMessage> source(SourcingCondition condition) {
+        Query query = StorageFormat.query(condition.criteria());
+        long first = GlobalIndexPosition.toIndex(condition.start());
         return new SourcedStream(
-                PagedRead.ofKey(
-                        client,
-                        context,
-                        offsets,
-                        StorageFormat.query(condition.criteria()),
-                        GlobalIndexPosition.toIndex(condition.start())),
+                PagedRead.ofKey(() -> readMatches(query, first), offsets, first),
                 offsets,
-                () -> checkTrims(GlobalIndexPosition.toIndex(condition.start())));
+                () -> checkTrims(first));
     }
 
     @Override

@@ -4,10 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.ridgeline.adapter.testing.TestCluster;
+import io.ridgeline.client.Erase;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import org.axonframework.conversion.json.JacksonConverter;
 import org.axonframework.eventsourcing.eventstore.AppendCondition;
 import org.axonframework.eventsourcing.eventstore.AppendEventsTransactionRejectedException;
@@ -88,6 +91,34 @@ class Axon5EngineIT {
         TestCluster.ofSize(1).client().trim(context).keepLast(0).send();
         assertThat(engine.refusingTrimmed().source(all).error().orElseThrow())
                 .hasMessageContaining("a trim has deleted");
+    }
+
+    @Test
+    void sourcingFailsIfATrimmedEventMayHaveMatched() {
+        prepare(AppendCondition.none(), "first").commit().join();
+        TestCluster.ofSize(1).client().trim(context).keepLast(0).send();
+
+        assertThat(count(engine, COURSE).exceptionNow()).hasMessageContaining("allowTrimmed()");
+        assertThat(count(engine.allowTrimmed(), COURSE)).isCompletedWithValue(0);
+        assertThat(count(engine, EventCriteria.havingTags("course", "c2"))).isCompletedWithValue(0);
+    }
+
+    @Test
+    void sourcingFailsIfAnErasedEventMayHaveMatched() {
+        UUID secret = UUID.randomUUID();
+        prepare(AppendCondition.none(), secret.toString()).commit().join();
+        prepare(AppendCondition.none(), "second").commit().join();
+        TestCluster.ofSize(1).client().erasures().erase(Erase.event(secret));
+
+        assertThat(count(engine, COURSE).exceptionNow()).hasMessageContaining("allowErased()");
+        assertThat(count(engine.allowErased(), COURSE)).isCompletedWithValue(1);
+    }
+
+    /// {@return the number of sourced events, without the marker}
+    private static CompletableFuture<Integer> count(
+            RidgelineEventStorageEngine from, EventCriteria criteria) {
+        return from.source(SourcingCondition.conditionFor(criteria))
+                .reduce(-1, (count, _) -> count + 1);
     }
 
     @Test

@@ -13,10 +13,12 @@ import org.apache.pekko.event.LoggingAdapter;
 final class Replay {
     private static final String TRIMMED = "trimmed-events";
     private static final String PLACEHOLDERS = "refuse-placeholders";
+    private static final String ERASED = "allow-erased";
 
     /// Pekko's contract lets an entity delete its first events, and recover from the others.
-    private static final String DEFAULT = "refuse-after-snapshot";
+    private static final String AFTER_SNAPSHOT = "refuse-after-snapshot";
 
+    private final boolean allowsErased;
     private final String trimmed;
     private final boolean refusesPlaceholders;
     private final LoggingAdapter log;
@@ -24,12 +26,13 @@ final class Replay {
     /// @param journal lacks the settings if it was copied from an earlier release
     Replay(Config journal, LoggingAdapter log) {
         this.log = log;
-        trimmed = journal.hasPath(TRIMMED) ? journal.getString(TRIMMED) : DEFAULT;
+        trimmed = journal.hasPath(TRIMMED) ? journal.getString(TRIMMED) : "refuse";
+        allowsErased = journal.hasPath(ERASED) && journal.getBoolean(ERASED);
         refusesPlaceholders = journal.hasPath(PLACEHOLDERS) && journal.getBoolean(PLACEHOLDERS);
-        if (!List.of("allow", "refuse", DEFAULT).contains(trimmed)) {
+        if (!List.of("allow", "refuse", AFTER_SNAPSHOT).contains(trimmed)) {
             throw new IllegalArgumentException(
                     "%s of the journal is \"%s\"; expected allow, refuse or %s"
-                            .formatted(TRIMMED, trimmed, DEFAULT));
+                            .formatted(TRIMMED, trimmed, AFTER_SNAPSHOT));
         }
     }
 
@@ -40,8 +43,11 @@ final class Replay {
             long fromSequenceNr,
             Consumer<Stream<RecordedEvent>> receiver) {
         history.from(Math.max(0, fromSequenceNr - 1));
-        if (trimmed.equals("allow") || (trimmed.equals(DEFAULT) && fromSequenceNr <= 1)) {
+        if (trimmed.equals("allow") || (trimmed.equals(AFTER_SNAPSHOT) && fromSequenceNr <= 1)) {
             history.allowTrimmed();
+        }
+        if (allowsErased) {
+            history.allowErased();
         }
         if (refusesPlaceholders) {
             history.refusePlaceholders();
@@ -50,11 +56,12 @@ final class Replay {
             receiver.accept(history.stream());
         } catch (MissingEventsException e) {
             throw new IllegalStateException(
-                    "%s cannot recover from sequence number %d, since events are missing; see the journal's settings %s and %s"
-                            .formatted(persistenceId, fromSequenceNr, TRIMMED, PLACEHOLDERS),
+                    "%s cannot recover from sequence number %d, since events are missing; see the journal's settings %s, %s and %s"
+                            .formatted(
+                                    persistenceId, fromSequenceNr, TRIMMED, ERASED, PLACEHOLDERS),
                     e);
         }
-        if (history.trimmedEvents() > 0 && trimmed.equals(DEFAULT)) {
+        if (history.trimmedEvents() > 0 && trimmed.equals(AFTER_SNAPSHOT)) {
             log.warning(
                     "{} has recovered without a snapshot and without {} deleted events. Set the journal's {} to allow if that is intended, and otherwise to refuse.",
                     persistenceId,

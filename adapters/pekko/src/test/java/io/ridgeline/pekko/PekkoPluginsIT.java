@@ -235,6 +235,29 @@ class PekkoPluginsIT {
         }
     }
 
+    @Test
+    void aRecoveryWithoutASnapshotFailsIfItsFirstEventsAreTrimmed() {
+        ActorRef writer = writer("a");
+        List.of("a", "b").forEach(event -> ask(writer, event));
+        cluster.client().trim(context + "/a").partitionKey(context).keepLast(1).send();
+
+        assertThat(firstReplayed(1)).asString().contains("trimmed-events");
+    }
+
+    @Test
+    void aRecoveryFailsIfSomeButNotAllOfItsEventsAreErased() {
+        ActorRef writer = writer("a");
+        List.of("a", "b").forEach(event -> ask(writer, event));
+        var stream = io.ridgeline.client.Source.stream(context + "/a", context);
+        cluster.client()
+                .erasures()
+                .erase(Erase.event(cluster.client().read(stream).first().orElseThrow().id()));
+        assertThat(firstReplayed(1)).asString().contains("allow-erased");
+
+        cluster.client().erasures().erase(Erase.stream(context + "/a").underKey(context));
+        assertThat(firstReplayed(1)).isInstanceOf(JournalProtocol.RecoverySuccess.class);
+    }
+
     private Object firstReplayed(long fromSequenceNr) {
         return Patterns.askWithReplyTo(
                         Persistence.get(system).journalFor("", ConfigFactory.empty()),

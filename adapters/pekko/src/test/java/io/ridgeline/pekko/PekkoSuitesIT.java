@@ -131,7 +131,11 @@ public class PekkoSuitesIT {
         private int tests;
 
         public JournalSuite() {
-            super(settings(currentRun().cluster, currentRun().context));
+            // The suite expects a recovery without a snapshot after the first events were deleted.
+            super(
+                    ConfigFactory.parseString(
+                                    "ridgeline.journal.trimmed-events = refuse-after-snapshot")
+                            .withFallback(settings(currentRun().cluster, currentRun().context)));
         }
 
         @Override

@@ -130,6 +130,7 @@ class SharedClusterIT {
                 pekko.persistence.snapshot-store.plugin = ridgeline.snapshot-store
                 ridgeline.client { servers = "%s", timeout = 30s }
                 ridgeline.journal.context = "%s"
+                ridgeline.journal.trimmed-events = refuse-after-snapshot
                 %s
                 """
                         .formatted(cluster.servers(), TestCluster.newContext(), more));

@@ -51,8 +51,14 @@ public final class PagedRead implements Iterator<RecordedEvent> {
     /// {@return the matching events of a partition key from an offset on}
     public static PagedRead ofKey(
             RidgelineClient client, String key, KeyOffsets offsets, Query query, long firstOffset) {
-        return new PagedRead(
-                () -> client.read(Source.key(key)).matching(query), offsets::of, firstOffset);
+        return ofKey(() -> client.read(Source.key(key)).matching(query), offsets, firstOffset);
+    }
+
+    /// {@return the events of a partition key from an offset on}
+    ///
+    /// @param reads gives a new read of the key for each page
+    public static PagedRead ofKey(Supplier<Read> reads, KeyOffsets offsets, long firstOffset) {
+        return new PagedRead(reads, offsets::of, firstOffset);
     }
 
     @Override

@@ -10,12 +10,16 @@ public final class ErasureJson {
 
     /// {@return the events that were erased, or that a dry run would erase}
     public static JsonFields result(EraseResult result, boolean dryRun) {
-        return new JsonFields()
-                .put("dryRun", dryRun)
-                .put("events", result.events())
-                .put("streams", result.streams())
-                .put("exampleStreams", result.exampleStreams())
-                .put("lowerBound", result.isLowerBound());
+        JsonFields json =
+                new JsonFields()
+                        .put("dryRun", dryRun)
+                        .put("events", result.events())
+                        .put("streams", result.streams())
+                        .put("exampleStreams", result.exampleStreams())
+                        .put("lowerBound", result.isLowerBound());
+        return result.partlyErasedStreams().isEmpty()
+                ? json
+                : json.put("partlyErasedStreams", result.partlyErasedStreams());
     }
 
     /// {@return the progress of all nodes, and the places that are out of reach}

@@ -183,10 +183,24 @@ public final class EraseCommand extends Subcommand {
         if (confirmation.dryRun) {
             EraseResult preview = erasures.preview(selection());
             print("dry run", "would erase " + describe(preview), ErasureJson.result(preview, true));
+            if (!common.json && !preview.partlyErasedStreams().isEmpty()) {
+                printLine(
+                        "would leave partly erased, so that their states fail to load unless the application allows that:");
+                preview.partlyErasedStreams().forEach(name -> printLine("  " + name));
+            }
             return new JsonFields();
         } else if (!confirmation.yes) {
+            EraseResult preview = erasures.preview(selection());
+            int partly = preview.partlyErasedStreams().size();
             requireConsent(
-                    "erase " + describe(erasures.preview(selection())) + " for good",
+                    "erase "
+                            + describe(preview)
+                            + " for good"
+                            + (partly == 0
+                                    ? ""
+                                    : ", and leave "
+                                            + Plurals.counted(partly, "stream")
+                                            + " partly erased"),
                     "nothing was erased");
         }
         EraseResult result;

@@ -36,19 +36,20 @@ final class Decider<S extends ProcessState<S, E>, E> {
             ProcessDefinition<S, E> process,
             TypedEvents<E> events,
             InputTypes inputs,
-            boolean allowsTrimmed) {
+            boolean allowsTrimmed,
+            boolean allowsErased) {
         this.client = client;
         this.process = process;
         this.streams = new ProcessStreams(process.name());
         this.events = events;
         this.inputs = inputs;
         this.allowsTrimmed = allowsTrimmed;
-        instances =
+        Aggregates.Builder<Instance<S, E>> states =
                 client.aggregates(
                                 Instance.<S, E>before(process.initial()),
                                 (instance, event) -> instance.after(events, event))
-                        .partitionKey(stream -> stream)
-                        .build();
+                        .partitionKey(stream -> stream);
+        instances = (allowsErased ? states.allowErased() : states).build();
     }
 
     S load(String key) {

@@ -62,7 +62,14 @@ public final class ProcessRunner<S extends ProcessState<S, E>, E> implements Aut
         events = typed.events(process.events());
         InputTypes inputs = new InputTypes(typed, process);
         router = new Router(client, process, inputs);
-        decider = new Decider<>(client, process, events, inputs, builder.allowsTrimmed);
+        decider =
+                new Decider<>(
+                        client,
+                        process,
+                        events,
+                        inputs,
+                        builder.allowsTrimmed,
+                        builder.allowsErased);
     }
 
     /// {@return a builder for a runner of the given process}
@@ -160,7 +167,8 @@ public final class ProcessRunner<S extends ProcessState<S, E>, E> implements Aut
     /// {@return the state of an instance after the inputs that it has decided on so far} For an
     /// unknown key, it is the initial state. Blocks, and works even if the runner is not started.
     ///
-    /// @throws io.ridgeline.client.MissingEventsException if its stream is trimmed or deleted
+    /// @throws io.ridgeline.client.MissingEventsException if its stream is trimmed, deleted or
+    ///   partly erased
     public S load(String key) {
         return decider.load(ProcessStreams.usable(key));
     }
@@ -200,6 +208,7 @@ public final class ProcessRunner<S extends ProcessState<S, E>, E> implements Aut
         private int concurrency = 4;
         private int attempts;
         private boolean allowsTrimmed;
+        private boolean allowsErased;
 
         private Builder(RidgelineClient client, ProcessDefinition<S, E> process) {
             this.client = client;
@@ -242,6 +251,13 @@ public final class ProcessRunner<S extends ProcessState<S, E>, E> implements Aut
         /// input parks its instance.
         public Builder<S, E> allowTrimmed() {
             allowsTrimmed = true;
+            return this;
+        }
+
+        /// Builds the state of an instance from its other events if some are erased or skipped. By
+        /// default, its next input parks such an instance.
+        public Builder<S, E> allowErased() {
+            allowsErased = true;
             return this;
         }
 

@@ -1,7 +1,6 @@
 package io.ridgeline.client.projection;
 
-import com.google.gson.JsonElement;
-import com.google.gson.JsonParser;
+import io.ridgeline.api.forms.ErasedVersions;
 import io.ridgeline.client.RecordedEvent;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,15 +20,8 @@ public final class Erased {
 
     Erased(RecordedEvent notice) {
         this.notice = notice;
-        for (JsonElement range :
-                JsonParser.parseString(notice.dataText())
-                        .getAsJsonObject()
-                        .getAsJsonArray("versions")) {
-            versions.add(
-                    new Versions(
-                            range.getAsJsonArray().get(0).getAsLong(),
-                            range.getAsJsonArray().get(1).getAsLong()));
-        }
+        ErasedVersions.parse(notice.dataText())
+                .forEach(range -> versions.add(new Versions(range.first(), range.last())));
     }
 
     /// {@return the stream whose events were erased}

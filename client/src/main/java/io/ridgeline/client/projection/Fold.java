@@ -9,8 +9,10 @@ import java.util.Optional;
 
 /// A read model with one state for each stream, which needs no SQL. Thread-safe.
 ///
-/// After an erasure, it builds the state again from the remaining events. If the stream is trimmed,
-/// it deletes the state, [reports that][#lostStreams], and passes over the stream's later events.
+/// If some events of a stream are erased or skipped, it deletes the state, [reports
+/// that][#lostStreams], and passes over the stream's later events, unless it [allows
+/// that][ProjectionBuilder#allowErased]. It does the same after an erasure in a trimmed stream. A
+/// wholly erased stream begins again with the initial state.
 ///
 /// The states are JSON in the table `states`, with the columns `stream`, `partition_key`, `version`
 /// and `state`.
@@ -41,7 +43,7 @@ public final class Fold<S> extends ReadModel {
         return read(sql -> handler.find(id, sql));
     }
 
-    /// {@return the streams whose states were deleted after an erasure, because they are trimmed}
+    /// {@return the streams that have no state, because some of their events are missing}
     public List<Source.OneStream> lostStreams() {
         return read(FoldHandler::lostStreams);
     }

@@ -6,6 +6,7 @@ import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.RidgelineException;
 import io.ridgeline.client.Source;
 import io.ridgeline.client.StreamHistory;
+import io.ridgeline.client.internal.StateDescription;
 import io.ridgeline.client.typed.JsonMapping;
 import io.ridgeline.client.typed.TypedEvents;
 import java.nio.charset.StandardCharsets;
@@ -24,10 +25,10 @@ import org.jspecify.annotations.Nullable;
 final class FoldHandler<S, E> implements Definition.Handler {
     private static final System.Logger LOG = System.getLogger(ReadModel.class.getName());
 
-    /// The streams whose rows were deleted, because they could not be built again.
+    /// The streams that have no row, because some of their events are missing.
     private static final String LOST = "lost_streams";
 
-    /// The history of a stream cannot be read at the moment, which is no fault of its notice.
+    /// The history of a stream cannot be read at the moment, which is no fault of its event.
     static final class Postponed extends IllegalStateException {
         private static final long serialVersionUID = 1;
 
@@ -47,14 +48,29 @@ final class FoldHandler<S, E> implements Definition.Handler {
         @Nullable S state;
         long version = -1;
         boolean isStored;
+        boolean wasLost;
         boolean isLost;
+
+        /// The last version that is known to follow no missing event; at least that of the state.
+        long checkedVersion = -1;
 
         Entry(StreamId id) {
             this.id = id;
             digest = id.digest();
         }
 
+        void lose(String reason) {
+            if (!isLost) {
+                LOG.log(
+                        System.Logger.Level.WARNING,
+                        "stream %s has no state in its fold: %s".formatted(id.stream(), reason));
+            }
+            state = null;
+            isLost = true;
+        }
+
         void apply(RecordedEvent recorded) {
+            checkedVersion = recorded.version();
             Optional<E> event = events.decode(recorded);
             if (event.isPresent()) {
                 state = evolve.apply(state == null ? initial : state, event.get());
@@ -71,6 +87,7 @@ final class FoldHandler<S, E> implements Definition.Handler {
     private final BiFunction<S, E, @Nullable S> evolve;
     private final List<String> types;
     private final boolean allowsTrimmed;
+    private final boolean allowsErased;
 
     /// @param types those that the projection selects; empty for all
     FoldHandler(
@@ -81,7 +98,8 @@ final class FoldHandler<S, E> implements Definition.Handler {
             S initial,
             BiFunction<S, E, @Nullable S> evolve,
             List<String> types,
-            boolean allowsTrimmed) {
+            boolean allowsTrimmed,
+            boolean allowsErased) {
         this.client = client;
         this.json = json;
         this.events = events;
@@ -90,6 +108,7 @@ final class FoldHandler<S, E> implements Definition.Handler {
         this.evolve = evolve;
         this.types = List.copyOf(types);
         this.allowsTrimmed = allowsTrimmed;
+        this.allowsErased = allowsErased;
     }
 
     static List<String> tables(Dialect dialect) {
@@ -108,16 +127,37 @@ final class FoldHandler<S, E> implements Definition.Handler {
         load(entries.values(), sql);
         for (RecordedEvent event : batch) {
             Entry entry = Objects.requireNonNull(entries.get(StreamId.of(event)));
-            if (entry.isLost) {
-                continue;
-            }
-            if (event.isErasureNotice()) {
-                refold(entry, event.ordinal(), sql);
-            } else {
-                entry.apply(event);
+            try {
+                apply(entry, event);
+            } catch (MissingEventsException e) {
+                entry.lose(String.valueOf(e.getMessage()));
+            } catch (RidgelineException e) {
+                throw Projections.mayPass(e) ? new Postponed(e) : e;
             }
         }
         store(entries.values(), sql);
+    }
+
+    private void apply(Entry entry, RecordedEvent event) {
+        if (event.isErasureNotice()) {
+            refold(entry, event.ordinal());
+        } else if (!entry.isLost) {
+            if (!allowsErased && event.version() > entry.checkedVersion + 1) {
+                // A group passes over erased and skipped events as it does over other types.
+                historyOf(entry)
+                        .from(entry.checkedVersion + 1)
+                        .before(event.version())
+                        .forEachRemaining(passed -> {});
+            }
+            entry.apply(event);
+        }
+    }
+
+    /// The group reports trimmed events by itself.
+    private StreamHistory historyOf(Entry entry) {
+        StreamHistory history =
+                client.history(entry.id.stream(), entry.id.partitionKey()).allowTrimmed();
+        return allowsErased ? history.allowErased() : history;
     }
 
     private void load(Collection<Entry> entries, Tables sql) throws SQLException {
@@ -134,48 +174,55 @@ final class FoldHandler<S, E> implements Definition.Handler {
                     Entry entry = Objects.requireNonNull(byDigest.get(row.getString(1)));
                     entry.isStored = true;
                     entry.version = row.getLong(2);
+                    entry.checkedVersion = entry.version;
                     entry.state = decode(row.getString(3));
                     return entry;
                 },
                 digests);
         for (String digest :
                 sql.query("SELECT id FROM " + LOST + where, row -> row.getString(1), digests)) {
-            Objects.requireNonNull(byDigest.get(digest)).isLost = true;
+            Entry entry = Objects.requireNonNull(byDigest.get(digest));
+            entry.wasLost = true;
+            entry.isLost = true;
         }
     }
 
     /// Builds a state again, from the events before a notice that are left.
-    private void refold(Entry entry, long noticeOrdinal, Tables sql) throws SQLException {
-        boolean hadState = entry.state != null;
+    private void refold(Entry entry, long noticeOrdinal) {
+        boolean hadState = entry.state != null || entry.isLost;
         entry.state = null;
-        StreamHistory history = client.history(entry.id.stream(), entry.id.partitionKey());
-        try {
-            (allowsTrimmed ? history.allowTrimmed() : history)
-                    .stream()
-                            .takeWhile(event -> event.ordinal() < noticeOrdinal)
-                            .filter(event -> types.isEmpty() || types.contains(event.type()))
-                            .forEach(entry::apply);
-        } catch (MissingEventsException e) {
+        StreamHistory history = historyOf(entry).until(event -> event.ordinal() > noticeOrdinal);
+        // The first event reveals a trim, after which the others may be unfit for the initial
+        // state.
+        if (history.peek().isPresent() && (allowsTrimmed || history.trimmedEvents() == 0)) {
+            history.stream()
+                    .filter(event -> types.isEmpty() || types.contains(event.type()))
+                    .forEach(entry::apply);
+        }
+        if (allowsTrimmed || history.trimmedEvents() == 0) {
+            entry.isLost = false;
+            entry.checkedVersion = history.lastVersion();
+        } else if (hadState) {
+            entry.lose(
+                    "an erasure needs its history, which is trimmed; set allowTrimmed if the other events are enough");
+        } else {
             entry.state = null;
-            entry.isLost = hadState;
-            if (hadState) {
-                sql.update(
-                        "INSERT INTO " + LOST + " VALUES (?, ?, ?)",
-                        entry.digest,
-                        entry.id.stream(),
-                        entry.id.partitionKey());
-                LOG.log(
-                        System.Logger.Level.WARNING,
-                        "deleting the state of stream %s after an erasure, since its history is trimmed"
-                                .formatted(entry.id.stream()));
-            }
-        } catch (RidgelineException e) {
-            throw Projections.mayPass(e) ? new Postponed(e) : e;
         }
     }
 
     /// Statements of one kind follow each other, so that they are sent together.
     private void store(Collection<Entry> entries, Tables sql) throws SQLException {
+        for (Entry entry : entries) {
+            if (entry.isLost && !entry.wasLost) {
+                sql.batch(
+                        "INSERT INTO " + LOST + " VALUES (?, ?, ?)",
+                        entry.digest,
+                        entry.id.stream(),
+                        entry.id.partitionKey());
+            } else if (entry.wasLost && !entry.isLost) {
+                sql.batch("DELETE FROM " + LOST + " WHERE id = ?", entry.digest);
+            }
+        }
         for (Entry entry : entries) {
             if (entry.isStored && entry.state == null) {
                 sql.batch("DELETE FROM states WHERE id = ?", entry.digest);
@@ -206,11 +253,7 @@ final class FoldHandler<S, E> implements Definition.Handler {
     /// Anything that the JSON drops would make the state depend on the size of batches.
     private String encode(S state) {
         byte[] bytes = json.write(state);
-        if (!json.read(bytes, stateClass).equals(state)) {
-            throw new IllegalStateException(
-                    "a %s does not equal the copy that its JSON gives back; make it a record of values that JSON keeps"
-                            .formatted(stateClass.getName()));
-        }
+        StateDescription.requireSame(state, json.read(bytes, stateClass));
         return new String(bytes, StandardCharsets.UTF_8);
     }
 
@@ -240,7 +283,7 @@ final class FoldHandler<S, E> implements Definition.Handler {
         return lost == 0
                 ? List.of()
                 : List.of(
-                        "trimmed streams that have lost their state to an erasure: %d; see the table %s"
+                        "streams without a state, since some of their events are missing: %d; see the table %s"
                                 .formatted(lost, LOST));
     }
 }

@@ -59,6 +59,7 @@ public final class ProjectionBuilder {
     private Supplier<TypedClient> typed;
     private boolean isByStream;
     private boolean allowsTrimmed;
+    private boolean allowsErased;
     private boolean ignoresErasures;
     private Duration timeout = Duration.ofSeconds(10);
     private Duration idleMax = Duration.ofSeconds(10);
@@ -106,6 +107,13 @@ public final class ProjectionBuilder {
     /// the first trimmed event.
     public ProjectionBuilder allowTrimmed() {
         allowsTrimmed = true;
+        return this;
+    }
+
+    /// Lets a [#fold] build the state of a stream from the other events if some are erased or
+    /// skipped. By default, such a stream [has no state][Fold#lostStreams].
+    public ProjectionBuilder allowErased() {
+        allowsErased = true;
         return this;
     }
 
@@ -203,6 +211,9 @@ public final class ProjectionBuilder {
         require(
                 !ignoresErasures || erasures.isEmpty(),
                 "has both ignoreErasures and a handler for erasures");
+        require(
+                !allowsErased,
+                "has allowErased, which only a fold takes; use onErased or ignoreErasures");
         List<String> all = List.copyOf(scripts);
         return new ReadModel(
                 client,
@@ -242,7 +253,8 @@ public final class ProjectionBuilder {
                         initial,
                         evolve,
                         types,
-                        allowsTrimmed);
+                        allowsTrimmed,
+                        allowsErased);
         return new Fold<>(client, transactions, define(FoldHandler::tables, handler), handler);
     }
 

@@ -343,8 +343,8 @@ class CommandLoopIT {
 
         @Test
         void decideWithoutEventsThatWereSkippedSinceTheyWereCached() {
-            Aggregates<Integer> once = sums(client).attemptsMax(1).build();
-            Aggregates<Integer> strict = sums(client).refusePlaceholders().build();
+            Aggregates<Integer> once = sums(client).allowErased().attemptsMax(1).build();
+            Aggregates<Integer> strict = sums(client).build();
             RecordedEvent wrong = once.execute(stream, add(100)).events().getFirst();
             strict.load(stream);
             other.operations().skip(wrong, "test");
@@ -358,7 +358,7 @@ class CommandLoopIT {
         void needNoSecondAttemptForEarlierSkipsAndThenUseTheCache() {
             other.operations().skip(sums.execute(stream, add(100)).events().getFirst(), "test");
             addElsewhere(10);
-            Aggregates<Integer> once = sums(client).attemptsMax(1).build();
+            Aggregates<Integer> once = sums(client).allowErased().attemptsMax(1).build();
 
             assertThat(once.execute(stream, add(1)).aggregate()).isEqualTo(new Aggregate<>(11, 2));
             evolved.clear();

@@ -78,10 +78,12 @@ class CommandsIT {
     private Cart cart(Kind kind, String stream) {
         BiFunction<String, RecordedEvent, String> plain =
                 (items, event) -> apply(items, events.decode(event).orElseThrow());
-        var typedAggregates = events.aggregates("", CommandsIT::apply).allowTrimmed().build();
-        var aggregates = client.aggregates("", plain).allowTrimmed().build();
-        var typedDecisions = events.decisions(stream, "", CommandsIT::apply);
-        var decisions = client.key(stream).decisions("", plain);
+        var typedAggregates =
+                events.aggregates("", CommandsIT::apply).allowTrimmed().allowErased().build();
+        var aggregates = client.aggregates("", plain).allowTrimmed().allowErased().build();
+        var typedDecisions =
+                events.decisions(stream, "", CommandsIT::apply).allowTrimmed().allowErased();
+        var decisions = client.key(stream).decisions("", plain).allowTrimmed().allowErased();
         Query all = events.types().query();
         return (id, decide) -> {
             Function<String, List<Added>> records =

@@ -164,7 +164,14 @@ class SnapshotsIT {
         awaitSnapshots("a-3", "123");
 
         admin.operations().skip(admin.read(Source.stream("a-3")).first().orElseThrow(), "test");
-        assertThat(texts("1").build().execute("a-3", _ -> List.of(event("5"))).aggregate().state())
+        assertThatThrownBy(() -> load(texts("1"), "a-3")).hasMessageContaining("is skipped");
+        assertThat(
+                        texts("1")
+                                .allowErased()
+                                .build()
+                                .execute("a-3", _ -> List.of(event("5")))
+                                .aggregate()
+                                .state())
                 .isEqualTo("2345");
         awaitSnapshots("a-3", "234");
         assertThatThrownBy(() -> load(texts("1").refusePlaceholders(), "a-3"))
@@ -205,9 +212,9 @@ class SnapshotsIT {
                 .as("over HTTP, for a client with a copy")
                 .contains("$skipped");
 
-        assertThat(load(texts("1"), "a-skip")).isEqualTo("234 3");
+        assertThat(load(texts("1").allowErased(), "a-skip")).isEqualTo("234 3");
         awaitSnapshots("a-skip", "234");
-        assertThat(load(texts("1"), "a-skip")).isEqualTo("234 0");
+        assertThat(load(texts("1").allowErased(), "a-skip")).isEqualTo("234 0");
     }
 
     @Test
@@ -428,7 +435,7 @@ class SnapshotsIT {
         awaitSnapshots("a-parent", "");
 
         erasures.forEach(admin.erasures()::erase);
-        assertThat(load(texts("1"), "a-tag")).isEqualTo("12345 5");
+        assertThat(load(texts("1").allowErased(), "a-tag")).isEqualTo("12345 5");
         awaitSnapshots("a-tag", "12345");
 
         await().atMost(PATIENCE)
@@ -442,7 +449,7 @@ class SnapshotsIT {
         for (int round = 0; round < 5; round++) {
             String stream = "a-race-" + round;
             EventData secret = event("Racing").withTag("person", stream);
-            Aggregates<String> busy = texts("1").snapshotEvery(1).build();
+            Aggregates<String> busy = texts("1").allowErased().snapshotEvery(1).build();
             busy.execute(stream, _ -> List.of(secret));
             AtomicBoolean isErased = new AtomicBoolean();
             CompletableFuture<Void> commands =

@@ -399,7 +399,15 @@ class ProjectionVersionsIT {
     void aFoldRebuildsARowAfterAnErasureOrDeletesItIfItsStreamIsTrimmed(boolean byStream) {
         accounts.deposit("whole", 1, 2, 3);
         Fold<Accounts.Balance> fold =
-                accounts.startFold(pool, 1, byStream).after(accounts.deposit("trimmed", 1, 2, 3));
+                accounts.start(
+                                accounts.builder(Transactions.of(pool), 1, byStream)
+                                        .allowErased()
+                                        .fold(
+                                                Accounts.Event.class,
+                                                Accounts.Balance.class,
+                                                Accounts.Balance.NONE,
+                                                Accounts.Balance::apply))
+                        .after(accounts.deposit("trimmed", 1, 2, 3));
         client.trim(accounts.stream("trimmed")).upTo(0).send();
 
         for (String account : List.of("whole", "trimmed")) {
@@ -424,7 +432,7 @@ class ProjectionVersionsIT {
                 assertThat(fold.status().warnings())
                         .singleElement()
                         .asString()
-                        .contains("lost their state to an erasure: 1"));
+                        .contains("some of their events are missing: 1"));
     }
 
     @ParameterizedTest
@@ -576,6 +584,6 @@ class ProjectionVersionsIT {
 
         assertFails(ErrorCode.GROUP_BLOCKED, "parked", () -> fold.after(accounts.deposit("a", 1)));
         assertThat(client.groups().parked(fold.group(), "", 1).streams().getFirst().error())
-                .contains("does not equal the copy");
+                .contains("has another value, class or order in its decoded copy");
     }
 }

@@ -34,6 +34,8 @@ final class EraseCall {
     /// The same for the snapshots beyond the cut.
     private final Set<StreamKey> countedLaterSnapshots = new HashSet<>();
 
+    private final PartlyErasedStreams partlyErased = new PartlyErasedStreams();
+
     /// Those of all partitions.
     private List<LogView> logs = List.of();
 
@@ -70,6 +72,7 @@ final class EraseCall {
             place.clearBeforeEvents(this);
         }
         eraseEvents(logs, cut());
+        tally.setPartlyErased(partlyErased.names(logs, tally::stopIfLate));
     }
 
     /// Erases the selected events up to a cut, with the copies that are found through them.
@@ -135,6 +138,7 @@ final class EraseCall {
                             if (!tally.stopIfLate()) {
                                 PartitionEraser eraser = erasers.apply(log);
                                 new Matches(log, covered::covers)
+                                        .onEvent(this::noteSelected)
                                         .forEach(
                                                 selector,
                                                 page -> {
@@ -146,6 +150,15 @@ final class EraseCall {
                             }
                             return log;
                         });
+    }
+
+    /// A stream or a key is erased whole, unless a request id limits the call to earlier events.
+    private void noteSelected(StreamKey stream, long version) {
+        if (request.getDryRun()
+                && !((request.hasStream() || request.hasKey())
+                        && request.getRequestId().isEmpty())) {
+            partlyErased.add(stream, version);
+        }
     }
 
     /// One thread at a time does this, or they would compete for the same logs.

@@ -14,12 +14,14 @@ import java.util.UUID;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// Collects the selected events of one log, for one record of an erasure at a time. For one thread.
 final class Matches {
     private final LogView log;
     private final BiPredicate<PartitionId, Transaction> isCovered;
+    private ObjLongConsumer<StreamKey> onEvent = (_, _) -> {};
     private Page page = new Page();
 
     /// Read when the first erased event is found.
@@ -37,6 +39,12 @@ final class Matches {
     Matches(LogView log, BiPredicate<PartitionId, Transaction> isCovered) {
         this.log = log;
         this.isCovered = isCovered;
+    }
+
+    /// Sets a listener for the stream and version of each event that needs a record.
+    Matches onEvent(ObjLongConsumer<StreamKey> listener) {
+        onEvent = listener;
+        return this;
     }
 
     /// Passes on the matches. Blocks.
@@ -65,6 +73,7 @@ final class Matches {
         if (!event.isErased() || !isRecorded(event.sequence())) {
             page.events.put(event.sequence(), event.id());
             page.streams.add(stream);
+            onEvent.accept(stream, event.version());
         }
     }
 

@@ -5,6 +5,7 @@ import io.ridgeline.api.v1.EraseResponse;
 import io.ridgeline.engine.request.TimerStreams;
 import io.ridgeline.spi.event.StreamKey;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 
 /// The progress of one call. Thread-safe.
@@ -16,6 +17,7 @@ final class Tally {
 
     private final Deadline deadline;
     private final Set<StreamKey> distinct = new LinkedHashSet<>();
+    private List<String> partlyErased = List.of();
     private long events;
     private long streams;
     private boolean hasMore;
@@ -49,6 +51,10 @@ final class Tally {
         return hasMore;
     }
 
+    synchronized void setPartlyErased(List<String> names) {
+        partlyErased = names;
+    }
+
     void onEffect() {
         mayHaveEffect = true;
     }
@@ -62,6 +68,7 @@ final class Tally {
                 .setEvents(events)
                 .setStreams(streams)
                 .setHasMore(hasMore)
+                .addAllPartlyErasedStreams(partlyErased)
                 .addAllExampleStreams(
                         distinct.stream()
                                 .map(StreamKey::stream)

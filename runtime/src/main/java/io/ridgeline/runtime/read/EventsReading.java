@@ -2,6 +2,7 @@ package io.ridgeline.runtime.read;
 
 import io.ridgeline.api.v1.PartitionPosition;
 import io.ridgeline.api.v1.ReadResponse;
+import io.ridgeline.api.v1.RemovedEvent;
 import io.ridgeline.engine.lineage.PartitionEnd;
 import io.ridgeline.runtime.read.position.PartitionEnds;
 import io.ridgeline.runtime.read.scan.EventScan;
@@ -11,7 +12,9 @@ import io.ridgeline.runtime.read.scan.ScanRequest;
 import io.ridgeline.runtime.read.scan.ScanSink;
 import io.ridgeline.runtime.wire.StoredEvent;
 import io.ridgeline.spi.PartitionId;
+import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -63,7 +66,15 @@ public final class EventsReading implements Reading<ReadResponse>, ScanSink {
             case DRAINED -> {
                 PartitionPosition searched = begun.searchedPosition();
                 if (searched != null) {
-                    send(ReadResponse.newBuilder().setPosition(searched));
+                    Optional<List<RemovedEvent>> removed = pending.searchRemoved();
+                    if (removed.isEmpty()) {
+                        showProgress();
+                        yield Step.MORE;
+                    }
+                    send(
+                            ReadResponse.newBuilder()
+                                    .setPosition(searched)
+                                    .addAllRemoved(removed.get()));
                 } else if (!current.hasOpenPage() && !checkpoint().isEmpty()) {
                     send(ReadResponse.newBuilder());
                 }

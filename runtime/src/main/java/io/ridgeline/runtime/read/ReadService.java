@@ -24,6 +24,7 @@ import io.ridgeline.runtime.read.merge.MergeStops;
 import io.ridgeline.runtime.read.merge.PageReadAhead;
 import io.ridgeline.runtime.read.position.LocalPartitions;
 import io.ridgeline.runtime.read.position.ReadIndexes;
+import io.ridgeline.runtime.read.scan.RemovalSummaries;
 import io.ridgeline.runtime.read.scan.ScanContext;
 import io.ridgeline.runtime.read.scan.ScanRequest;
 import io.ridgeline.runtime.refusal.Refusal;
@@ -54,6 +55,7 @@ public final class ReadService {
     private final KeylessNames names;
     private final ReadIndexes readIndexes;
     private final RemovalCounter removals = new RemovalCounter();
+    private final RemovalSummaries removalSummaries = new RemovalSummaries();
     private final UnreadResponses unreadResponses;
 
     private final ShortReadsCall.Threads shortReadThreads;
@@ -224,7 +226,8 @@ public final class ReadService {
             @Nullable CallMemory memory) {
         long deadlineNanos =
                 System.nanoTime() + Math.min(timeoutNanos, settings.timeout().toNanos());
-        return new ScanContext(scope.merges(), readIndexes, access, deadlineNanos, wake, memory);
+        return new ScanContext(
+                scope.merges(), readIndexes, removalSummaries, access, deadlineNanos, wake, memory);
     }
 
     /// {@return the context for a scan of the node itself, which sees all events}

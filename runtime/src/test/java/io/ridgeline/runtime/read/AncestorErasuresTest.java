@@ -20,6 +20,7 @@ import io.ridgeline.runtime.read.merge.PageReadAhead;
 import io.ridgeline.runtime.read.position.LocalPartitions;
 import io.ridgeline.runtime.read.position.ReadIndexes;
 import io.ridgeline.runtime.read.scan.PendingScan;
+import io.ridgeline.runtime.read.scan.RemovalSummaries;
 import io.ridgeline.runtime.read.scan.ScanContext;
 import io.ridgeline.runtime.read.scan.ScanRequest;
 import io.ridgeline.runtime.remote.RemoteNodes;
@@ -81,7 +82,13 @@ class AncestorErasuresTest {
                         new RemovalCounter(),
                         1);
         return new ScanContext(
-                merges, indexes, CallAccess.UNLIMITED, System.nanoTime(), () -> {}, null);
+                merges,
+                indexes,
+                new RemovalSummaries(),
+                CallAccess.UNLIMITED,
+                System.nanoTime(),
+                () -> {},
+                null);
     }
 
     private PendingScan readOfKey(String key, int eventsInChild) {

@@ -44,6 +44,9 @@ public final class RidgelineAxonAutoConfiguration {
         if (environment.getProperty("ridgeline.axon.allow-trimmed", Boolean.class, false)) {
             engine.allowTrimmed();
         }
+        if (environment.getProperty("ridgeline.axon.allow-erased", Boolean.class, false)) {
+            engine.allowErased();
+        }
         if (environment.getProperty("ridgeline.axon.refuse-placeholders", Boolean.class, false)) {
             engine.refusePlaceholders();
         }

@@ -90,7 +90,8 @@ public final class ErasureRoutes {
                 response.getEvents(),
                 response.getStreams(),
                 response.getExampleStreamsList(),
-                response.getHasMore());
+                response.getHasMore(),
+                response.getPartlyErasedStreamsList());
     }
 
     private static EraseResult sum(EraseResult first, EraseResult next) {

@@ -1,5 +1,6 @@
 package io.ridgeline.runtime.read.scan;
 
+import io.ridgeline.api.v1.RemovedEvent;
 import io.ridgeline.engine.lineage.PartitionEnd;
 import io.ridgeline.engine.request.MetadataStreams;
 import io.ridgeline.runtime.call.CallMemory;
@@ -23,6 +24,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A scan that may have to ask coordinators before it begins: a read for its end, and a
@@ -40,6 +43,7 @@ public final class PendingScan {
     private @Nullable ScanPlan plan;
 
     private boolean isLinearizable;
+    private @Nullable Supplier<Optional<List<RemovedEvent>>> removed;
 
     /// @throws RefusedException if the reader may not see the stream, or memory is short
     public PendingScan(ScanRequest request, ScanContext context) {
@@ -100,6 +104,22 @@ public final class PendingScan {
                                         stream.partitionKey(), MetadataStreams.of(stream.stream())),
                                 readIndexes.of(ofKey.owner()).index())
                         > 0;
+    }
+
+    /// Searches for the removed events that a read of a key has asked for, a page at a time. Call
+    /// it after the scan, so that it finds each removal that the scan has met.
+    ///
+    /// @return no list if it must be called again
+    public Optional<List<RemovedEvent>> searchRemoved() {
+        if (!(request.source() instanceof Source.OfKey source && source.reportsRemoved())) {
+            return Optional.of(List.of());
+        } else if (removed == null) {
+            KeyPartitions ofKey = Objects.requireNonNull(Objects.requireNonNull(plan).ofKey());
+            removed =
+                    context.removalSummaries()
+                            .search(source, ofKey, readIndexes.of(ofKey.owner()), context.access());
+        }
+        return removed.get();
     }
 
     private @Nullable ScanPlan planWithEnd(ScanRequest.End end) {

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 public record ScanContext(
         MergeContext merges,
         ReadIndexes readIndexes,
+        RemovalSummaries removalSummaries,
         CallAccess access,
         long deadlineNanos,
         Runnable wake,

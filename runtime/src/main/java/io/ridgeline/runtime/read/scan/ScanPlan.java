@@ -40,7 +40,7 @@ record ScanPlan(List<ScanLane> lanes, @Nullable KeyPartitions ofKey, @Nullable M
                             stream,
                             partitions.localPartitionsOfKey(stream.partitionKey()),
                             positions);
-            case Source.OfKey(String key, Query query) -> {
+            case Source.OfKey(String key, Query query, _) -> {
                 KeyPartitions ofKey = partitions.localPartitionsOfKey(key);
                 Positions.Start start = place(request.start(), ofKey, positions);
                 yield of(

@@ -46,7 +46,13 @@ public record ScanRequest(
         }
 
         /// The matches of a query, in all partitions that have had a key.
-        record OfKey(String partitionKey, Query query) implements Source {}
+        ///
+        /// @param reportsRemoved whether a read ends with the removed events that may have matched
+        record OfKey(String partitionKey, Query query, boolean reportsRemoved) implements Source {
+            public OfKey(String partitionKey, Query query) {
+                this(partitionKey, query, false);
+            }
+        }
 
         /// One partition, without its children.
         record OfPartition(int number) implements Source {}
@@ -134,7 +140,10 @@ public record ScanRequest(
     /// {@return the scan for a read of a key}
     public static ScanRequest of(ReadQueryRequest read) {
         return new ScanRequest(
-                new Source.OfKey(read.getPartitionKey(), QueryParser.parse(read.getFilter())),
+                new Source.OfKey(
+                        read.getPartitionKey(),
+                        QueryParser.parse(read.getFilter()),
+                        read.getReportsRemoved()),
                 read.hasAfter()
                         ? new Start.After("after", read.getAfter())
                         : at(read.getFromSequence()),

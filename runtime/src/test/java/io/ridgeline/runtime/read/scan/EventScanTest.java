@@ -247,7 +247,13 @@ class EventScanTest {
                         Duration.ZERO);
         ScanContext context =
                 new ScanContext(
-                        merges, indexes, CallAccess.UNLIMITED, System.nanoTime(), () -> {}, null);
+                        merges,
+                        indexes,
+                        new RemovalSummaries(),
+                        CallAccess.UNLIMITED,
+                        System.nanoTime(),
+                        () -> {},
+                        null);
         return Objects.requireNonNull(new PendingScan(request, context).tryBegin(sink));
     }
 

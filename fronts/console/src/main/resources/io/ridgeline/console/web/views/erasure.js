@@ -7,7 +7,7 @@ import { badge, confirmation, errorNotice, input, link, onSubmit, table } from '
 /**
  * @typedef {{ node: string, state: keyof typeof STATES, storage: string | null, pendingPartitions: number[] }} NodeState
  * @typedef {{ time: string, finished: boolean, nodes: NodeState[], outOfReach: string[] }} Receipt
- * @typedef {{ dryRun: boolean, events: number, streams: number, exampleStreams: string[], lowerBound: boolean }} Result
+ * @typedef {{ dryRun: boolean, events: number, streams: number, exampleStreams: string[], partlyErasedStreams?: string[], lowerBound: boolean }} Result
  * @typedef {Record<string, string | boolean>} Values
  * @typedef {{ request?: Values, busy?: boolean, error?: Error, result?: Result }} Run
  */
@@ -107,7 +107,7 @@ function outcome({ request, busy, error, result }) {
   if (busy) return html`<p class="notice">Running…</p>`;
   if (error) return html`${errorNotice(error)} ${request?.execute ? html`<p>Some events may be erased. Repeat it for the rest.</p>` : nothing}`;
   if (!result) return nothing;
-  const { dryRun, events, streams, exampleStreams, lowerBound } = result;
+  const { dryRun, events, streams, exampleStreams, partlyErasedStreams, lowerBound } = result;
   const amount = `${lowerBound ? 'At least ' : ''}${counted(events, 'event')} in ${counted(streams, 'stream')}`;
   return html`
     <div class="notice ${dryRun ? '' : 'good'}">
@@ -115,6 +115,7 @@ function outcome({ request, busy, error, result }) {
       ${amount} ${dryRun ? 'would be erased' : 'erased'}${streams > exampleStreams.length ? ', such as:' : '.'}
       <ul>${exampleStreams.map((stream) => html`<li>${stream}</li>`)}</ul>
     </div>
+    ${partlyErasedStreams ? html`<p>Left partly erased, so that their states fail to load unless the application allows that: ${partlyErasedStreams.join(', ')}</p>` : nothing}
     ${dryRun ? nothing : html`<p>Earlier backups keep them until you run <code>ridgeline backup scrub</code>.</p>`}`;
 }
 
