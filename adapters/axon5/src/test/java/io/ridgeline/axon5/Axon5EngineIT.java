@@ -118,7 +118,7 @@ class Axon5EngineIT {
     private static CompletableFuture<Integer> count(
             RidgelineEventStorageEngine from, EventCriteria criteria) {
         return from.source(SourcingCondition.conditionFor(criteria))
-                .reduce(-1, (count, _) -> count + 1);
+                .reduce(-1, (count, entry) -> count + 1);
     }
 
     @Test

@@ -54,6 +54,8 @@ final class FoldHandler<S, E> implements Definition.Handler {
         /// The last version that is known to follow no missing event; at least that of the state.
         long checkedVersion = -1;
 
+        long lastVersionInBatch = -1;
+
         Entry(StreamId id) {
             this.id = id;
             digest = id.digest();
@@ -70,12 +72,12 @@ final class FoldHandler<S, E> implements Definition.Handler {
         }
 
         void apply(RecordedEvent recorded) {
-            checkedVersion = recorded.version();
-            Optional<E> event = events.decode(recorded);
-            if (event.isPresent()) {
-                state = evolve.apply(state == null ? initial : state, event.get());
-                version = recorded.version();
-            }
+            events.decode(recorded).ifPresent(event -> apply(event, recorded.version()));
+        }
+
+        void apply(E event, long eventVersion) {
+            state = evolve.apply(state == null ? initial : state, event);
+            version = eventVersion;
         }
     }
 
@@ -123,7 +125,12 @@ final class FoldHandler<S, E> implements Definition.Handler {
     @Override
     public void apply(List<RecordedEvent> batch, Tables sql) throws SQLException {
         Map<StreamId, Entry> entries = new LinkedHashMap<>();
-        batch.forEach(event -> entries.computeIfAbsent(StreamId.of(event), Entry::new));
+        for (RecordedEvent event : batch) {
+            Entry entry = entries.computeIfAbsent(StreamId.of(event), Entry::new);
+            if (!event.isErasureNotice()) {
+                entry.lastVersionInBatch = Math.max(entry.lastVersionInBatch, event.version());
+            }
+        }
         load(entries.values(), sql);
         for (RecordedEvent event : batch) {
             Entry entry = Objects.requireNonNull(entries.get(StreamId.of(event)));
@@ -142,15 +149,27 @@ final class FoldHandler<S, E> implements Definition.Handler {
         if (event.isErasureNotice()) {
             refold(entry, event.ordinal());
         } else if (!entry.isLost) {
-            if (!allowsErased && event.version() > entry.checkedVersion + 1) {
-                // A group passes over erased and skipped events as it does over other types.
-                historyOf(entry)
-                        .from(entry.checkedVersion + 1)
-                        .before(event.version())
-                        .forEachRemaining(passed -> {});
+            if (event.version() == entry.checkedVersion + 1) {
+                entry.checkedVersion++;
             }
-            entry.apply(event);
+            Optional<E> decoded = events.decode(event);
+            if (decoded.isPresent()) {
+                if (!allowsErased && event.version() > entry.checkedVersion) {
+                    checkGaps(entry);
+                }
+                entry.apply(decoded.get(), event.version());
+            }
         }
+    }
+
+    /// A group passes over erased and skipped events as it does over those of other types. One read
+    /// tells them apart for the whole batch.
+    private void checkGaps(Entry entry) {
+        historyOf(entry)
+                .from(entry.checkedVersion + 1)
+                .before(entry.lastVersionInBatch)
+                .forEachRemaining(passed -> {});
+        entry.checkedVersion = entry.lastVersionInBatch;
     }
 
     /// The group reports trimmed events by itself.

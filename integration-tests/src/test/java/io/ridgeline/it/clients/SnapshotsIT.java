@@ -437,6 +437,10 @@ class SnapshotsIT {
         erasures.forEach(admin.erasures()::erase);
         assertThat(load(texts("1").allowErased(), "a-tag")).isEqualTo("12345 5");
         awaitSnapshots("a-tag", "12345");
+        write("a-stream", "", "67");
+        assertThat(texts("1").build().load("a-stream").state())
+                .as("after a whole erasure")
+                .isEqualTo("67");
 
         await().atMost(PATIENCE)
                 .until(() -> erasures.stream().allMatch(admin.erasures()::isFinished));

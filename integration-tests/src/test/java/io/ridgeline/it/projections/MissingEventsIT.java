@@ -12,13 +12,13 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.zaxxer.hikari.HikariDataSource;
 import io.ridgeline.api.v1.AppendRequest;
 import io.ridgeline.api.v1.AppendResponse;
-import io.ridgeline.api.v1.EventStoreGrpc;
 import io.ridgeline.api.v1.NewEvent;
 import io.ridgeline.client.Aggregates;
 import io.ridgeline.client.Append;
 import io.ridgeline.client.Decisions;
 import io.ridgeline.client.Erase;
 import io.ridgeline.client.EventData;
+import io.ridgeline.client.LayoutChange;
 import io.ridgeline.client.MissingEventsException;
 import io.ridgeline.client.Position;
 import io.ridgeline.client.Query;
@@ -60,6 +60,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Every way to lose events, against every kind of state. A state is the letters of its events.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -492,7 +493,7 @@ class MissingEventsIT {
                         .replace(";erased", "")
                         .replace(",\"placeholdersChecked\":\"true\"", "");
         AppendResponse _ =
-                EventStoreGrpc.newBlockingStub(node.channel())
+                node.events()
                         .append(
                                 AppendRequest.newBuilder()
                                         .setPartitionKey(subject.stream)
@@ -584,6 +585,55 @@ class MissingEventsIT {
         subject.keepLast(1);
         assertThatThrownBy(() -> decisions.load(Query.ofTypes("Added")))
                 .hasMessageContaining("version 2000 of");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"file", "postgres"})
+    void aQueryFindsRemovalsBeforeAndAfterASplit(String storage) {
+        Node.Launcher launcher =
+                Node.on(folder.resolve(storage))
+                        .with("ridgeline.partitions", "1")
+                        .with("ridgeline.storage.type", storage);
+        if (storage.equals("postgres")) {
+            TestDatabase.shared()
+                    .newSettings()
+                    .forEach((name, value) ->
+                            launcher.with("ridgeline.storage.postgres." + name, value));
+        }
+        try (Node other = launcher.start();
+                RidgelineClient own = RidgelineClient.connect("127.0.0.1:" + other.port())) {
+            List<String> streams =
+                    List.of(
+                            "trimmed-early",
+                            "erased-early",
+                            "trimmed-late",
+                            "erased-late",
+                            "whole");
+            for (String stream : streams) {
+                own.append(stream)
+                        .partitionKey("key")
+                        .event(EventData.json(stream, "{}").withTag("first", stream))
+                        .event(stream, "{}")
+                        .send();
+            }
+            own.trim("trimmed-early").partitionKey("key").keepLast(1).send();
+            own.erasures().erase(Erase.tag("first", "erased-early"));
+            own.operations().changeLayout(LayoutChange.split(0));
+            await().atMost(PATIENCE).until(() -> own.operations().layout().settled());
+            Decisions<Integer> counts = own.key("key").decisions(0, (count, _) -> count + 1);
+            assertThat(counts.load(Query.ofTypes("trimmed-late", "erased-late"))).isEqualTo(4);
+
+            own.trim("trimmed-late").partitionKey("key").keepLast(1).send();
+            own.erasures().erase(Erase.tag("first", "erased-late"));
+            own.trim("whole").partitionKey("key").tombstone().send();
+            own.erasures().erase(Erase.stream("whole").underKey("key"));
+
+            for (String stream : streams.subList(0, 4)) {
+                assertThatThrownBy(() -> counts.load(Query.tags("first", stream).types(stream)))
+                        .hasMessageContaining("version 0 of stream " + stream);
+            }
+            assertThat(counts.load(Query.ofTypes("whole"))).isZero();
+        }
     }
 
     @Test

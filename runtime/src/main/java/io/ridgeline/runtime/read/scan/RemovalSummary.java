@@ -75,6 +75,9 @@ final class RemovalSummary {
     /// For each stream, the version after its last whole erasure.
     private final Map<String, Long> erasedEnds = new HashMap<>();
 
+    /// Joins the trims of each stream, of which there can be one for each event.
+    private final Map<String, Long> firstUnreadTrimmed = new LinkedHashMap<>();
+
     private final Deque<Unread> unread = new ArrayDeque<>();
     private final Map<Removed, Long> lastVersions = new LinkedHashMap<>();
     private long ownerIndex;
@@ -97,8 +100,13 @@ final class RemovalSummary {
             KeyPartitions ofKey, ReadIndex.UpTo end, Query query, CallAccess access) {
         ownerIndex = Math.max(ownerIndex, end.index());
         boolean hasAllRecords = ofKey.all().stream().allMatch(it -> readRecords(ofKey, it, end));
-        if (hasAllRecords && !unread.isEmpty()) {
-            readRemoved(ofKey);
+        if (hasAllRecords) {
+            firstUnreadTrimmed.forEach((stream, first) ->
+                    add(stream, Cause.TRIMMED, first, trimmedEnds.getOrDefault(stream, 0L) - 1));
+            firstUnreadTrimmed.clear();
+            if (!unread.isEmpty()) {
+                readRemoved(ofKey);
+            }
         }
         entries = 1 + trimmedEnds.size() + erased.size() + unread.size() + lastVersions.size();
         if (!hasAllRecords || !unread.isEmpty()) {
@@ -157,7 +165,7 @@ final class RemovalSummary {
             long after = Trim.firstVersion(record);
             if (after > before && !SystemNames.isReserved(stream)) {
                 trimmedEnds.put(stream, after);
-                add(stream, Cause.TRIMMED, before, after - 1);
+                firstUnreadTrimmed.putIfAbsent(stream, before);
             }
             return;
         }
