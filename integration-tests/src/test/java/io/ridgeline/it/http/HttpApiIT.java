@@ -595,8 +595,13 @@ class HttpApiIT {
                                                 .post("/erasures"),
                                         200))
                         .hasToString(
-                                "{'dryRun':%s,'events':1,'streams':1,'exampleStreams':['gone-%d'],'lowerBound':false}"
-                                        .formatted(dryRun, i + 1)
+                                "{'dryRun':%s,'events':1,'streams':1,'exampleStreams':['gone-%d'],'lowerBound':false%s}"
+                                        .formatted(
+                                                dryRun,
+                                                i + 1,
+                                                dryRun && i == 1
+                                                        ? ",'partlyErasedStreams':['gone-2']"
+                                                        : "")
                                         .replace('\'', '"'));
             }
         }
