@@ -137,7 +137,11 @@ final class AggregateStates<S> {
         CompletableFuture<GetBoundsResponse> asked = client.bounds(source);
         KnownAggregate<S> read = read(source, emptyAt(Revision.NONE), true, -1);
         GetBoundsResponse bounds = RidgelineClient.await(asked);
-        return read.version() < bounds.getNextVersion() - 1 ? readUpTo(bounds, source, read) : read;
+        // The read may be older than an erasure or a skip that the bounds count.
+        boolean isCurrent =
+                read.version() >= bounds.getNextVersion() - 1
+                        && read.revision().updated(bounds).equals(read.revision());
+        return isCurrent ? read : latest(source, read);
     }
 
     /// {@return the latest state, starting from the stream's snapshot if that is still valid}

@@ -97,8 +97,8 @@ public final class Aggregates<S> {
     /// @param partitionKey the partition key of the stream; empty for the
     ///   [default][Builder#partitionKey]
     /// @return the state after all events that anyone had successfully appended before the call
-    /// @throws IllegalStateException if a trim has deleted events of the state, see
-    ///   [Builder#allowTrimmed]
+    /// @throws MissingEventsException if events of the state are trimmed, or some are erased or
+    ///   skipped; see [Builder#allowTrimmed] and [Builder#allowErased]
     /// @throws RidgelineException if the read fails
     public Aggregate<S> load(String stream, String partitionKey) {
         Source.OneStream source = sourceOf(stream, partitionKey);
@@ -182,8 +182,8 @@ public final class Aggregates<S> {
     /// @throws VersionConflictException if other writers were faster at each attempt
     /// @throws IndeterminateException if the events may have been appended. The command is safe to
     ///   repeat if it has an [id][#withCommandId], or recognizes its effect in the state
-    /// @throws IllegalStateException if a trim has deleted events of the state, see
-    ///   [Builder#allowTrimmed]
+    /// @throws MissingEventsException if events of the state are trimmed, or some are erased or
+    ///   skipped; see [Builder#allowTrimmed] and [Builder#allowErased]
     /// @throws RidgelineException if it failed for another reason
     public CommandResult<S> execute(
             String stream, String partitionKey, Function<S, List<EventData>> decide) {
@@ -411,7 +411,7 @@ public final class Aggregates<S> {
         /// Allows streams in which some events are erased or skipped, and passes the placeholder of
         /// each to a function. The state can so record that it is incomplete.
         ///
-        /// @param handler returns the state after a placeholder
+        /// @param handler returns the state after a placeholder, also one of a wholly erased stream
         public Builder<S> onErased(BiFunction<S, RecordedEvent, S> handler) {
             missing = missing.handlingErased(handler);
             return this;

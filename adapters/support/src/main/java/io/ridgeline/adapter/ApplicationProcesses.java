@@ -41,6 +41,9 @@ public final class ApplicationProcesses implements Processes {
                                         : GroupStart.START)
                         .concurrency(manager.concurrency())
                         .attempts(manager.attempts());
+        if (manager.allowErased()) {
+            builder.allowErased();
+        }
         if (manager.allowTrimmed()) {
             builder.allowTrimmed();
         }

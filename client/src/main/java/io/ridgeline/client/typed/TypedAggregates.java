@@ -276,7 +276,7 @@ public final class TypedAggregates<S, E> {
         /// Allows streams in which some events are erased or skipped, and passes the placeholder of
         /// each to a function. The state can so record that it is incomplete.
         ///
-        /// @param handler returns the state after a placeholder
+        /// @param handler returns the state after a placeholder, also one of a wholly erased stream
         public Builder<S, E> onErased(BiFunction<S, RecordedEvent, S> handler) {
             builder.onErased(handler);
             return this;

@@ -51,4 +51,8 @@ public @interface ProcessManager {
     /// {@return whether an input is passed over if it is trimmed between its routing and its
     /// decision} Otherwise its instance is parked.
     boolean allowTrimmed() default false;
+
+    /// {@return whether the state of an instance is built from its other events if some are erased
+    /// or skipped} By default, such an instance is parked.
+    boolean allowErased() default false;
 }
