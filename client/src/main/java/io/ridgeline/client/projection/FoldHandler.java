@@ -18,15 +18,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps the state of each stream as JSON in one row. Immutable.
+/// Keeps the state of each stream as JSON in one row. Thread-safe.
 final class FoldHandler<S, E> implements Definition.Handler {
     private static final System.Logger LOG = System.getLogger(ReadModel.class.getName());
 
     /// The streams that have no row, because some of their events are missing.
     private static final String LOST = "lost_streams";
+
+    private static final int ROWLESS_MAX = 100_000;
 
     /// The history of a stream cannot be read at the moment, which is no fault of its event.
     static final class Postponed extends IllegalStateException {
@@ -91,6 +94,10 @@ final class FoldHandler<S, E> implements Definition.Handler {
     private final boolean allowsTrimmed;
     private final boolean allowsErased;
 
+    /// The checked versions of streams whose state is null. Without them, each batch would check
+    /// such a stream from its start.
+    private final Map<StreamId, Long> rowless = new ConcurrentHashMap<>();
+
     /// @param types those that the projection selects; empty for all
     FoldHandler(
             RidgelineClient client,
@@ -128,6 +135,11 @@ final class FoldHandler<S, E> implements Definition.Handler {
         for (RecordedEvent event : batch) {
             Entry entry = entries.computeIfAbsent(StreamId.of(event), Entry::new);
             if (!event.isErasureNotice()) {
+                // After a restore or a reset, the versions of a stream are used again.
+                Long checked = rowless.remove(entry.id);
+                if (checked != null && checked < event.version()) {
+                    entry.checkedVersion = checked;
+                }
                 entry.lastVersionInBatch = Math.max(entry.lastVersionInBatch, event.version());
             }
         }
@@ -143,6 +155,14 @@ final class FoldHandler<S, E> implements Definition.Handler {
             }
         }
         store(entries.values(), sql);
+        if (rowless.size() > ROWLESS_MAX) {
+            rowless.clear();
+        }
+        for (Entry entry : entries.values()) {
+            if (entry.state == null && !entry.isLost && entry.checkedVersion >= 0) {
+                rowless.put(entry.id, entry.checkedVersion);
+            }
+        }
     }
 
     private void apply(Entry entry, RecordedEvent event) {

@@ -211,6 +211,19 @@ class MissingEventsIT {
                 new Kind("cached aggregate", aggregates, this::cached),
                 new Kind("snapshot", aggregates, this::snapshot),
                 new Kind(
+                        "transaction",
+                        aggregates,
+                        (it, allowed) ->
+                                () -> {
+                                    List<String> states = new ArrayList<>();
+                                    client.transaction(tx ->
+                                            states.add(
+                                                    tx.load(
+                                                            aggregates(allowed).build(),
+                                                            it.stream)));
+                                    return states.getLast();
+                                }),
+                new Kind(
                         "as of a version",
                         aggregates,
                         (it, allowed) ->

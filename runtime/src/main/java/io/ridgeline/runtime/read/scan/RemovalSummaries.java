@@ -22,7 +22,9 @@ public final class RemovalSummaries {
             Caffeine.newBuilder()
                     .executor(Runnable::run)
                     .maximumWeight(ENTRIES_MAX)
-                    .<Id, RemovalSummary>weigher((_, summary) -> summary.entries())
+                    // A summary that outweighs the cache would be built again for each query.
+                    .<Id, RemovalSummary>weigher(
+                            (_, summary) -> Math.min(summary.entries(), ENTRIES_MAX / 2))
                     .build();
 
     /// {@return a search for removed matches} Each call of it reads about a page, and gives no
