@@ -9,6 +9,8 @@
 /// | --- | --- | --- |
 /// | connect | [RidgelineClient] |  |
 /// | write and read events as records | [io.ridgeline.client.typed.TypedClient] | [Aggregate], [RecordedEvent], [AppendResult], [Position] |
+/// | change several aggregates at once | [io.ridgeline.client.typed.TypedTransaction] |  |
+/// | record who gave a command | [MetadataProvider] |  |
 /// | decide by the events of several streams | [io.ridgeline.client.typed.TypedDecisions] | [Query], [Tag] |
 /// | keep a read model in SQL | [io.ridgeline.client.projection.ReadModel] |  |
 /// | coordinate several streams, with timeouts | [io.ridgeline.client.process.ProcessDefinition] |  |
@@ -25,7 +27,7 @@
 ///
 /// | task | start at | also uses |
 /// | --- | --- | --- |
-/// | run commands on plain JSON or bytes | [Aggregates], [Decisions] | [CommandResult], [DecisionResult], [EventsAndTimers], [SnapshotCodec] |
+/// | run commands on plain JSON or bytes | [Aggregates], [Decisions], [CommandTransaction] | [CommandResult], [DecisionResult], [EventsAndTimers], [SnapshotCodec] |
 /// | append one transaction | [Append] | [EventData], [TimerChange], [Expect], [EventIds], [EventKey], [StreamVersions] |
 /// | append to several partition keys at once | [AppendAcross] | [TransactionTag], [WholeTransactions] |
 /// | import many events | [Appender] |  |
