@@ -39,6 +39,7 @@ public final class Group {
     private String member = "";
     private int concurrency = 1;
     private int batchEvents;
+    private MemberRetries retries = MemberRetries.OF_GROUP;
     private boolean mustExist;
     private boolean reportsTrimmed;
     private GroupHandler.@Nullable StoredPosition position;
@@ -174,6 +175,34 @@ public final class Group {
                                 "backoff in milliseconds",
                                 TimeUnit.MILLISECONDS.convert(pause),
                                 30_000));
+        return this;
+    }
+
+    /// Sets the pauses after the failures of this member, instead of the group's. They double with
+    /// each failure of an event. Meanwhile, a shared group goes on with its other streams. A pause
+    /// ends early if the stream moves to another member.
+    ///
+    /// @param first from 1 ms
+    /// @param longest from `first` to one day
+    public Group backoff(Duration first, Duration longest) {
+        int longestMillis =
+                within(
+                        "the longest backoff in milliseconds",
+                        TimeUnit.MILLISECONDS.convert(longest),
+                        (int) MemberRetries.PAUSE_MAX.toMillis());
+        int firstMillis =
+                within(
+                        "the first backoff in milliseconds",
+                        TimeUnit.MILLISECONDS.convert(first),
+                        longestMillis);
+        retries = new MemberRetries(firstMillis, longestMillis, retries.isEndless());
+        return this;
+    }
+
+    /// Makes this member retry a failed event until it succeeds, whatever the group's [#attempts].
+    /// Only an event that keeps killing its members is still parked.
+    public Group retryWithoutEnd() {
+        retries = new MemberRetries(retries.firstMillis(), retries.longestMillis(), true);
         return this;
     }
 
@@ -355,7 +384,8 @@ public final class Group {
             join.setCreate(create);
         }
         GroupMember started =
-                new GroupMember(feeds, members, join.build(), batches, positions, listener);
+                new GroupMember(
+                        feeds, members, join.build(), batches, retries, positions, listener);
         started.start();
         return started;
     }

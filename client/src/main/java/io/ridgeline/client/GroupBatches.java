@@ -222,8 +222,8 @@ final class GroupBatches {
                 handled, failure instanceof GroupHandler.RequeueException ? null : failure);
     }
 
-    /// {@return the number of events that were handled, with a failure only for a requeue} Replayed
-    /// events and others are passed separately.
+    /// {@return the number of events that were handled, with a failure only if the handler asks to
+    /// wait} Replayed events and others are passed separately.
     private Result handleTogether(Batch batch, BooleanSupplier goesOn) {
         List<RecordedEvent> events = batch.events();
         int handled = 0;
@@ -235,7 +235,7 @@ final class GroupBatches {
             }
             try {
                 handler.handle(batch, handled, end, batch.delivery(isReplay));
-            } catch (GroupHandler.RequeueException e) {
+            } catch (GroupHandler.RequeueException | GroupHandler.RetryAfterException e) {
                 return new Result(handled, e);
             } catch (Throwable e) {
                 // The failure of a single event is reported.

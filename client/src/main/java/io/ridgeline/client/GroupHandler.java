@@ -1,7 +1,9 @@
 package io.ridgeline.client;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
 
 /// Handles the events of a [Group]. The handler may block for any time. An event counts as handled
 /// when the handler returns. After an exception, the event is retried, and its stream is parked
@@ -26,6 +28,35 @@ public interface GroupHandler {
         /// Creates the exception, without a stack trace.
         public RequeueException() {
             super("the events go back to the group", null, false, false);
+        }
+    }
+
+    /// Thrown by a handler that knows when its next attempt may succeed, for example from a
+    /// `Retry-After` header. The attempt counts, and the pause replaces the backoff.
+    final class RetryAfterException extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        private final Duration pause;
+        private final Throwable failure;
+
+        /// Creates the exception, without a stack trace.
+        ///
+        /// @param pause raised to 1 ms, or lowered to one day, if it is outside these limits
+        /// @param failure the error that is logged, and stored if the stream is parked
+        public RetryAfterException(Duration pause, Throwable failure) {
+            super(failure.toString(), failure, false, false);
+            long millis = Math.max(1, TimeUnit.MILLISECONDS.convert(pause));
+            this.pause = Duration.ofMillis(Math.min(millis, MemberRetries.PAUSE_MAX.toMillis()));
+            this.failure = failure;
+        }
+
+        /// {@return the time until the next attempt}
+        public Duration pause() {
+            return pause;
+        }
+
+        Throwable failure() {
+            return failure;
         }
     }
 

@@ -48,6 +48,7 @@ public final class GroupMember implements AutoCloseable {
     private final StartedMembers started;
     private final String group;
     private final GroupBatches batches;
+    private final MemberRetries retries;
     private final @Nullable OwnPositions positions;
     private final Listener listener;
     private final ConsumeRequest.Join join;
@@ -83,6 +84,7 @@ public final class GroupMember implements AutoCloseable {
             StartedMembers started,
             ConsumeRequest.Join join,
             GroupBatches batches,
+            MemberRetries retries,
             @Nullable OwnPositions positions,
             @Nullable Listener listener) {
         this.feeds = feeds;
@@ -90,6 +92,7 @@ public final class GroupMember implements AutoCloseable {
         this.join = join;
         this.group = join.getGroup();
         this.batches = batches;
+        this.retries = retries;
         this.positions = positions;
         this.listener = listener == null ? new Logging(group) : listener;
         connector = new GroupConnector(feeds, join, new Messages());
@@ -275,7 +278,7 @@ public final class GroupMember implements AutoCloseable {
         // The shutdown may be the cause, which must not count against the event.
         Throwable failure = isClosing ? null : result.failure();
         if (failure != null) {
-            ack.setError(describe(failure));
+            failure = retries.report(failure, batch.attempt(), ack);
         }
         call.send(answer);
         if (failure != null) {
@@ -284,19 +287,6 @@ public final class GroupMember implements AutoCloseable {
                     batch.delivery(batch.isReplay(result.handled())),
                     failure);
         }
-    }
-
-    /// The node keeps only the beginning, but would refuse a huge message.
-    private static String describe(Throwable failure) {
-        Throwable root = failure;
-        for (int depth = 0; depth < 10 && root.getCause() != null; depth++) {
-            root = root.getCause();
-        }
-        String text =
-                failure.toString().contains(root.toString())
-                        ? failure.toString()
-                        : failure + ", caused by " + root;
-        return text.substring(0, Math.min(text.length(), 2_000));
     }
 
     private void resume(GroupCall call, OwnPositions stored, ConsumeResponse.Assigned assigned) {

@@ -12,6 +12,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Type;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// A valid method with [ConsumerGroup].
 public final class GroupMethod {
     private static final int CONCURRENCY_MAX = 256;
+    private static final long BACKOFF_MAX_MILLIS_DEFAULT = 30_000;
     private static final int ATTEMPTS_MAX = 1_000_000;
 
     /// Calls a handler in the way of its framework.
@@ -88,6 +90,18 @@ public final class GroupMethod {
         require(
                 group.attempts() >= 0 && group.attempts() <= ATTEMPTS_MAX,
                 "has %d attempts, expected 1 to %d".formatted(group.attempts(), ATTEMPTS_MAX));
+        require(
+                !group.retryWithoutEnd() || group.attempts() == 0,
+                "has both attempts and retryWithoutEnd; remove one of them");
+        require(
+                group.backoffMillis() >= 0
+                        && group.backoffMillis() <= group.backoffMaxMillis()
+                        && group.backoffMaxMillis() <= Duration.ofDays(1).toMillis(),
+                "has backoffMillis %d and backoffMaxMillis %d, expected the first up to the second, and that up to one day"
+                        .formatted(group.backoffMillis(), group.backoffMaxMillis()));
+        require(
+                group.backoffMillis() > 0 || group.backoffMaxMillis() == BACKOFF_MAX_MILLIS_DEFAULT,
+                "has backoffMaxMillis, which needs backoffMillis");
     }
 
     private GroupMethod(GroupMethod declared, GroupSelection resolved) {
@@ -192,6 +206,14 @@ public final class GroupMethod {
         }
         if (group.attempts() > 0) {
             builder.attempts(group.attempts());
+        }
+        if (group.retryWithoutEnd()) {
+            builder.retryWithoutEnd();
+        }
+        if (group.backoffMillis() > 0) {
+            builder.backoff(
+                    Duration.ofMillis(group.backoffMillis()),
+                    Duration.ofMillis(group.backoffMaxMillis()));
         }
         ClassLoader loader = Thread.currentThread().getContextClassLoader();
         Invoker inApplication =

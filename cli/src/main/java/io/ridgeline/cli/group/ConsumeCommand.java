@@ -3,6 +3,7 @@ package io.ridgeline.cli.group;
 import io.ridgeline.cli.events.EventPrinter;
 import io.ridgeline.client.Group;
 import io.ridgeline.client.GroupMember;
+import io.ridgeline.client.GroupStatus;
 import io.ridgeline.client.RecordedEvent;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,7 +43,7 @@ final class ConsumeCommand extends MemberCommand {
     }
 
     @Override
-    GroupMember start(Group group) {
+    GroupMember start(Group group, GroupStatus status) {
         if (command.isEmpty()) {
             return startPrinting(group);
         }

@@ -7,11 +7,16 @@ import io.ridgeline.cli.webhook.Answer;
 import io.ridgeline.cli.webhook.Receiver;
 import io.ridgeline.cli.webhook.ReceiverBackoff;
 import io.ridgeline.cli.webhook.ReceiverUrl;
+import io.ridgeline.cli.webhook.RetrySchedule;
 import io.ridgeline.cli.webhook.SigningSecrets;
 import io.ridgeline.cli.webhook.WebhookMessage;
+import io.ridgeline.client.Delivery;
 import io.ridgeline.client.Group;
+import io.ridgeline.client.GroupHandler;
 import io.ridgeline.client.GroupHandler.RequeueException;
+import io.ridgeline.client.GroupHandler.RetryAfterException;
 import io.ridgeline.client.GroupMember;
+import io.ridgeline.client.GroupStatus;
 import io.ridgeline.client.RecordedEvent;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -30,7 +35,7 @@ import picocli.CommandLine.Option;
             "",
             "Each request is a POST of CloudEvents in JSON, signed according to Standard Webhooks. A status of 2xx acknowledges it.",
             "",
-            "After 429, 502, 503, 504 or a failed connection, the member waits, honours Retry-After, and uses up no attempts. 410 ends the member. After any other status, or a timeout, the event is retried, and then its stream is parked. A batch that fails is sent again event by event. Redirects are not followed.",
+            "After 429, 502, 503, 504 or a failed connection, the member waits, honours Retry-After, and uses up no attempts. 410 ends the member. After any other status, or a timeout, the event is retried for about a day, unless the group has its own --attempts or --backoff, and then its stream is parked. A batch that fails is sent again event by event. Redirects are not followed.",
             "",
             "After SIGINT or SIGTERM, running requests have 20 seconds to finish."
         })
@@ -98,14 +103,17 @@ final class ForwardCommand extends MemberCommand {
     }
 
     @Override
-    GroupMember start(Group group) {
+    GroupMember start(Group group, GroupStatus status) {
+        RetrySchedule schedule = new RetrySchedule(status.backoff());
+        GroupHandler.Batches handler =
+                (events, delivery) ->
+                        handle(events.size(), () -> forward(events, schedule, delivery));
         return batch == null
-                ? group.start(event -> handle(1, () -> forward(List.of(event))))
-                : group.batchEvents(batch)
-                        .startBatches((events, _) -> handle(events.size(), () -> forward(events)));
+                ? group.start((event, delivery) -> handler.onEvents(List.of(event), delivery))
+                : group.batchEvents(batch).startBatches(handler);
     }
 
-    private void forward(List<RecordedEvent> events)
+    private void forward(List<RecordedEvent> events, RetrySchedule schedule, Delivery delivery)
             throws EventFailedException, RequeueException, InterruptedException {
         if (!backoff.await(HOLD_TIME)) {
             throw new RequeueException();
@@ -132,7 +140,13 @@ final class ForwardCommand extends MemberCommand {
             }
             case REJECTED -> {
                 backoff.reset();
-                throw failure(events, answer);
+                EventFailedException failure = failure(events, answer);
+                // A rejected batch is split at once, unless the receiver asks for time.
+                if (events.size() > 1 && answer.retryAfter() == null) {
+                    throw failure;
+                }
+                throw new RetryAfterException(
+                        schedule.after(delivery.attempt(), answer.retryAfter()), failure);
             }
             case GONE ->
                     throw new UserError(

@@ -65,7 +65,7 @@ abstract class MemberCommand extends GroupSubcommand {
     abstract void prepare() throws IOException;
 
     /// Joins the group, with a handler that calls [#handle].
-    abstract GroupMember start(Group group);
+    abstract GroupMember start(Group group, GroupStatus status);
 
     /// Ends the work that is still running when the time after a signal is over.
     void abort() {}
@@ -97,7 +97,8 @@ abstract class MemberCommand extends GroupSubcommand {
                                 .existing()
                                 .member(member)
                                 .concurrency(concurrency)
-                                .listener(new Warnings(terminal())));
+                                .listener(new Warnings(terminal())),
+                        status);
             }
         } catch (ExecutionException e) {
             throw e.getCause() instanceof Exception cause ? cause : e;
@@ -111,7 +112,8 @@ abstract class MemberCommand extends GroupSubcommand {
         return 0;
     }
 
-    private void run(Group group) throws ExecutionException, InterruptedException {
+    private void run(Group group, GroupStatus status)
+            throws ExecutionException, InterruptedException {
         CompletableFuture<Boolean> left = new CompletableFuture<>();
         Thread onSignal =
                 new Thread(() -> {
@@ -124,7 +126,7 @@ abstract class MemberCommand extends GroupSubcommand {
                     }
                 });
         Runtime.getRuntime().addShutdownHook(onSignal);
-        try (GroupMember running = start(group)) {
+        try (GroupMember running = start(group, status)) {
             started.complete(running);
             running.done().get();
         } finally {
@@ -138,11 +140,13 @@ abstract class MemberCommand extends GroupSubcommand {
     }
 
     /// Counts the events if the work succeeds. Any exception other than an [EventFailedException]
-    /// or a requeue ends the member.
+    /// or a request to wait ends the member.
     final void handle(int events, Work work) throws Exception {
         try {
             work.run();
-        } catch (EventFailedException | GroupHandler.RequeueException e) {
+        } catch (EventFailedException
+                | GroupHandler.RequeueException
+                | GroupHandler.RetryAfterException e) {
             if (signalled.isDone()) {
                 leave();
             }

@@ -41,6 +41,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
@@ -250,6 +251,30 @@ class WebhooksIT {
                 .containsOnly(requests.getFirst().header("webhook-id"));
         assertThat(outcome.err()).contains("uses up no attempts", "accepts events again");
         assertNothingHasFailed("outage");
+    }
+
+    @Test
+    void aRejectedEventWaitsForRetryAfterAndOtherStreamsGoOn() throws IOException {
+        append("later-1");
+        group("later").shared().create();
+        List<Long> nanos = new CopyOnWriteArrayList<>();
+        WebhookReceiver receiver =
+                receive((request, exchange) -> {
+                    nanos.add(System.nanoTime());
+                    if (request.number() == 1) {
+                        append("later-2");
+                    }
+                    exchange.getResponseHeaders().add("Retry-After", "3");
+                    WebhookReceiver.reply(exchange, request.number() == 1 ? 500 : 200, "");
+                });
+
+        assertThat(forward("later --count 2").exit()).isZero();
+
+        assertThat(receiver.requests())
+                .map(each -> each.body().contains("later-1"))
+                .containsExactly(true, false, true);
+        assertThat(Duration.ofNanos(nanos.get(2) - nanos.get(0)))
+                .isGreaterThan(Duration.ofSeconds(3));
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.ridgeline.simulation.group;
 import io.ridgeline.engine.group.GroupSettings;
 import io.ridgeline.engine.group.dispatch.Batch;
 import io.ridgeline.engine.group.dispatch.Dispatcher;
+import io.ridgeline.engine.group.dispatch.HandlerFailure;
 import io.ridgeline.spi.event.StreamKey;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -23,6 +24,11 @@ final class Application {
 
     /// Whether the handler fails for an event.
     Predicate<Delivered> fails = _ -> false;
+
+    /// The pause that its members ask for after a failure; 0 for the group's.
+    ToLongFunction<Batch> pauseNanos = _ -> 0;
+
+    boolean retriesWithoutEnd;
 
     /// Tells which events end the process of their member.
     Predicate<Delivered> kills = _ -> false;
@@ -62,6 +68,18 @@ final class Application {
         this.settings = settings;
         this.storesPosition = storesPosition;
         this.filter = filter;
+    }
+
+    HandlerFailure failure(String error, Batch batch) {
+        // Some failures are hopeless.
+        HandlerFailure.Parks parks =
+                batch.id() % 7 == 0
+                        ? HandlerFailure.Parks.AT_ONCE
+                        : HandlerFailure.Parks.AFTER_LAST_ATTEMPT;
+        return new HandlerFailure(
+                error,
+                retriesWithoutEnd ? HandlerFailure.Parks.NEVER : parks,
+                pauseNanos.applyAsLong(batch));
     }
 
     Dispatcher.Positions positions() {

@@ -268,6 +268,41 @@ public final class GroupScripts extends ScriptedGroup {
                 groups.queuedBytesMax());
     }
 
+    /// An event fails more often than its group allows, with long pauses. Very many events of its
+    /// stream follow it, and its member is killed.
+    public void retryWithoutEnd() {
+        int backlog = 10_000;
+        Application application = shared(10);
+        groups.limitMemory();
+        application.retriesWithoutEnd = true;
+        application.pauseNanos = _ -> 20 * SECOND;
+        application.fails = event -> event.stream().equals(first);
+        SimMember member = join(application, 1);
+        for (int i = 0; i < backlog; i++) {
+            cluster.produce(first);
+        }
+        run(1);
+        produceRound();
+        await("other streams go on", 1, () -> application.handled == STREAMS - 1);
+        run(90);
+        require(
+                application.attempts - application.handled == 5
+                        && stored().parked().parkedCount() == 0,
+                "a member chooses its pauses, and whether to park",
+                application.attempts - application.handled);
+
+        member.kill(true);
+        join(application, 2);
+        run(10);
+        application.fails = _ -> false;
+        application.nanos = _ -> MILLI / 10;
+        awaitEverything();
+        require(
+                application.handled == backlog + STREAMS,
+                "a waiting stream holds back no checkpoint",
+                application.handled);
+    }
+
     /// An event of an exclusive group fails.
     public void failInExclusiveGroup() {
         Application application = exclusive(false);
@@ -481,6 +516,24 @@ public final class GroupScripts extends ScriptedGroup {
                 application.attempts == attempt && stored().parked().all().isEmpty(),
                 "the error of an erased event is not stored",
                 stored().parked().all());
+    }
+
+    /// An event is erased while its stream waits an hour for the next attempt.
+    public void eraseWaitingEvent() {
+        Application application = shared(10);
+        application.retriesWithoutEnd = true;
+        application.pauseNanos = _ -> 3_600 * SECOND;
+        application.fails = event -> event.version() == 0;
+        List<Delivered> delivered = new ArrayList<>();
+        application.onDelivered = (event, _) -> delivered.add(event);
+        join(application, 1);
+        cluster.produce(first);
+        run(2);
+        cluster.produce(first);
+        run(2);
+        application.erased.add(delivered.getFirst().ordinal());
+        groups.checker().onAcknowledged(delivered.getFirst());
+        await("a stream does not wait for a removed event", 5, () -> application.handled == 1);
     }
 
     /// An event is removed while it waits behind the batch of a slow member.

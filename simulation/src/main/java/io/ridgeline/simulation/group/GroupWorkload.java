@@ -56,10 +56,14 @@ public final class GroupWorkload {
         if (random.chance(0.3)) {
             groups.endSearches();
         }
+        SeededRandom pauses = random.split("pauses", 0);
         for (int left = random.between(1, 2); left > 0; left--) {
             Application application = application("g" + left);
             if (application.settings.allowsPositions() && databases.chance(rangesChance)) {
                 application = withRanges(application, faultNanos);
+            }
+            if (pauses.chance(rangesChance)) {
+                application.pauseNanos = batch -> batch.id() % 3 == 0 ? 10 * SECOND : 0;
             }
             Application added = application;
             applications.add(application);

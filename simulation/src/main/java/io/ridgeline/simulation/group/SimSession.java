@@ -6,6 +6,7 @@ import io.ridgeline.engine.group.Report;
 import io.ridgeline.engine.group.dispatch.Batch;
 import io.ridgeline.engine.group.dispatch.Dispatcher;
 import io.ridgeline.engine.group.dispatch.EventFeed;
+import io.ridgeline.engine.group.dispatch.HandlerFailure;
 import io.ridgeline.engine.group.dispatch.RangePosition;
 import io.ridgeline.simulation.checker.Violation;
 import io.ridgeline.simulation.time.SeededRandom;
@@ -172,10 +173,9 @@ final class SimSession implements Dispatcher.Host {
             if (generation == batch.generation()) {
                 events.subList(0, handled).forEach(groups.checker()::onAcknowledged);
             }
-            // Some failures are hopeless.
-            boolean parks = batch.id() % 7 == 0;
-            dispatcher.onAnswer(
-                    batch.id(), generation, handled, error, parks, nextBatchEvents, now());
+            HandlerFailure failure =
+                    error == null ? null : member.application().failure(error, batch);
+            dispatcher.onAnswer(batch.id(), generation, handled, failure, nextBatchEvents, now());
             if (isLeaving == (generation == batch.generation())) {
                 throw new Violation(
                         "exactly the answers of other generations are refused",

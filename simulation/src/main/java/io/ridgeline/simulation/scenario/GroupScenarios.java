@@ -57,6 +57,14 @@ final class GroupScenarios {
                         GroupScripts::parkLongStream,
                         "GROUP_PARKED_STREAM_WAITS",
                         "GROUP_AWAIT_COVERS_RETRIES"),
+                scenario(
+                        "G6: a stream waits long for its next attempt",
+                        GroupScripts::retryWithoutEnd,
+                        "GROUP_SETS_WAITING_STREAM_ASIDE"),
+                scenario(
+                        "G6: the event of a waiting stream is erased",
+                        GroupScripts::eraseWaitingEvent,
+                        "GROUP_REMOVAL_ENDS_PAUSE"),
                 scenario("G6: an exclusive group stops", GroupScripts::failInExclusiveGroup),
                 scenario(
                         "G7: skips at a member with a position",

@@ -58,6 +58,16 @@ public @interface ConsumerGroup {
     /// 1,000,000} 0 keeps the group's setting, which is 8 at first.
     int attempts() default 0;
 
+    /// {@return whether a failed event is retried until it succeeds, instead of being parked}
+    boolean retryWithoutEnd() default false;
+
+    /// {@return the pause after the first failure of an event, which doubles with each further one}
+    /// 0 keeps the group's setting, which is 100 at first.
+    long backoffMillis() default 0;
+
+    /// {@return the longest pause, up to one day} It needs [#backoffMillis].
+    long backoffMaxMillis() default 30_000;
+
     /// The way in which members divide the events.
     ///
     /// This type may grow in later releases, so a `switch` over it needs a `default` branch.

@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -15,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 /// The parked streams of a member's ranges. The ranges pass their events without keeping them.
 /// After a retry, one feed reads them again, until each stream has *joined* its range (G6).
 final class Backlogs implements Parking, EventFeed.Sink {
+    /// The leader stores these streams with the parked ones, so they must leave room for those.
+    private static final int SET_ASIDE_MAX = 256;
+
     private static final class Backlog {
         final OwnedRange range;
         ParkedStream state;
@@ -38,6 +42,9 @@ final class Backlogs implements Parking, EventFeed.Sink {
 
     /// The streams that the feed reads.
     private final Map<StreamKey, Backlog> behind = new LinkedHashMap<>();
+
+    /// The streams that wait for their next attempt outside the queue.
+    private final Map<StreamKey, Backlog> aside = new LinkedHashMap<>();
 
     private final Set<Backlog> joined = new LinkedHashSet<>();
     private @Nullable EventFeed feed;
@@ -94,6 +101,32 @@ final class Backlogs implements Parking, EventFeed.Sink {
         put(event.range, state);
     }
 
+    @Override
+    public void setAside(PendingEvent event, ParkedStream state) {
+        if (aside.size() < SET_ASIDE_MAX || all.containsKey(event.stream)) {
+            queue.drop(other -> other.stream.equals(event.stream));
+            event.payload = new byte[0];
+            remove(event.stream);
+            Backlog backlog = new Backlog(event.range, state);
+            all.put(event.stream, backlog);
+            aside.put(event.stream, backlog);
+        }
+    }
+
+    @Override
+    public boolean wake() {
+        if (aside.isEmpty()) {
+            return false;
+        }
+        List<StreamKey> due =
+                aside.keySet().stream().filter(each -> !queue.isDelayed(each)).toList();
+        for (StreamKey stream : due) {
+            behind.put(stream, Objects.requireNonNull(aside.remove(stream)));
+            close();
+        }
+        return !due.isEmpty();
+    }
+
     /// Sets the state of a stream that has no events in the queue.
     private void put(OwnedRange range, ParkedStream state) {
         remove(state.stream());
@@ -110,6 +143,7 @@ final class Backlogs implements Parking, EventFeed.Sink {
     private void remove(StreamKey stream) {
         Backlog before = all.remove(stream);
         behind.remove(stream);
+        aside.remove(stream);
         if (before != null) {
             joined.remove(before);
             parkedCount -= before.state.isParked() ? 1 : 0;

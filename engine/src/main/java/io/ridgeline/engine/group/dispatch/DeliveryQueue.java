@@ -39,6 +39,12 @@ final class DeliveryQueue {
         /// {@return whether an event was removed since it was read} The owner has then passed it.
         boolean passesIfRemoved(PendingEvent event);
 
+        /// {@return whether an event was removed since it was read, and has no placeholder yet}
+        boolean isRemoved(PendingEvent event);
+
+        /// {@return the host's count of removals}
+        long removals();
+
         /// {@return the host's count of removals before the present read}
         long removalsBeforeRead();
     }
@@ -54,7 +60,7 @@ final class DeliveryQueue {
     private final Set<StreamKey> busy = new HashSet<>();
 
     /// The streams with a failed event, and the time of its next attempt.
-    private final Map<StreamKey, Long> retries = new LinkedHashMap<>();
+    private final Map<StreamKey, Delayed> retries = new LinkedHashMap<>();
 
     /// In a group by event: the failed events, by the time of their next attempt.
     private final Queue<Delayed> delayed =
@@ -65,6 +71,9 @@ final class DeliveryQueue {
 
     /// The highest id of a batch that was answered.
     private long lastAnswered;
+
+    /// The count of removals when the failed events were last checked.
+    private long checkedRemovals;
 
     private long bytes;
     private long catchUpBytes;
@@ -107,7 +116,8 @@ final class DeliveryQueue {
 
     /// {@return the events of the next batch, which is then in flight; empty if none can be sent}
     List<PendingEvent> send(long id, long generation, int eventsMax, long nowNanos) {
-        if (retries.values().removeIf(at -> nowNanos - at >= 0)) {
+        endPausesOfRemoved(nowNanos);
+        if (retries.values().removeIf(each -> nowNanos - each.untilNanos >= 0)) {
             isBlocked = false;
         }
         putBackDue(nowNanos);
@@ -148,6 +158,26 @@ final class DeliveryQueue {
             }
         });
         return lagging;
+    }
+
+    /// A stream does not wait for an event that nobody will get again.
+    private void endPausesOfRemoved(long nowNanos) {
+        long removals = retries.isEmpty() && delayed.isEmpty() ? checkedRemovals : owner.removals();
+        if (removals != checkedRemovals) {
+            retries.replaceAll((_, each) ->
+                    owner.isRemoved(each.event) ? new Delayed(each.event, nowNanos) : each);
+            for (Delayed each :
+                    delayed.stream().filter(each -> owner.isRemoved(each.event)).toList()) {
+                delayed.remove(each);
+                delayed.add(new Delayed(each.event, nowNanos));
+            }
+            checkedRemovals = removals;
+        }
+    }
+
+    /// {@return whether a stream waits for its next attempt}
+    boolean isDelayed(StreamKey stream) {
+        return retries.containsKey(stream);
     }
 
     private void putBackDue(long nowNanos) {
@@ -242,11 +272,13 @@ final class DeliveryQueue {
     /// Holds back the next event: with its stream, or with everything in an exclusive group.
     void delay(PendingEvent event, long nowNanos, long pauseNanos) {
         long untilNanos = nowNanos + pauseNanos;
+        // It may have been removed while it was in flight.
+        checkedRemovals = Math.min(checkedRemovals, event.removals);
         if (isByEvent) {
             waiting.remove(event);
             delayed.add(new Delayed(event, untilNanos));
         } else {
-            retries.put(event.stream, untilNanos);
+            retries.put(event.stream, new Delayed(event, untilNanos));
         }
     }
 
@@ -262,6 +294,7 @@ final class DeliveryQueue {
         waiting.removeIf(dropped);
         delayed.stream().map(Delayed::event).filter(dropped).forEach(this::forget);
         delayed.removeIf(each -> dropped.test(each.event));
+        retries.values().removeIf(each -> dropped.test(each.event));
         isBlocked = false;
     }
 
@@ -307,7 +340,7 @@ final class DeliveryQueue {
             return delayed.element().untilNanos - nowNanos;
         }
         return retries.values().stream()
-                .mapToLong(at -> at - nowNanos)
+                .mapToLong(each -> each.untilNanos - nowNanos)
                 .min()
                 .orElse(Long.MAX_VALUE);
     }

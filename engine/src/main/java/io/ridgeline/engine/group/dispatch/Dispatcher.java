@@ -203,27 +203,25 @@ public final class Dispatcher {
     /// Takes the answer to a batch.
     ///
     /// @param handled the number of events that were handled, from the first one on
-    /// @param error null unless the next event has failed
-    /// @param parks whether that failure parks its stream, however many attempts are left
+    /// @param failure null unless the next event has failed
     /// @param nextBatchEvents 0 to keep the size of batches
     public void onAnswer(
             long batch,
             long generation,
             int handled,
-            @Nullable String error,
-            boolean parks,
+            @Nullable HandlerFailure failure,
             int nextBatchEvents,
             long nowNanos) {
         DeliveryQueue.InFlight sent = ranges.queue().inFlight(batch);
         if (sent == null || sent.generation() != generation) {
             end(Ending.STALE_ANSWER);
-        } else if (handled < 0 || handled > sent.events().size() - (error == null ? 0 : 1)) {
+        } else if (handled < 0 || handled > sent.events().size() - (failure == null ? 0 : 1)) {
             end(Ending.INVALID_ANSWER);
         } else {
             batchEvents = nextBatchEvents > 0 ? nextBatchEvents : batchEvents;
-            ranges.onAnswer(batch, sent.events(), handled, error, parks, nowNanos);
+            ranges.onAnswer(batch, sent.events(), handled, failure, nowNanos);
             // Parking a stream can end a catch-up that the ranges have waited for.
-            mayHaveEvents |= error != null;
+            mayHaveEvents |= failure != null;
             if (isByEvent && !isLeaving) {
                 // The order of deliveries must not depend on how many answers a step takes (G15).
                 sendBatches(nowNanos);
@@ -341,6 +339,7 @@ public final class Dispatcher {
         if (!isLeaving) {
             // The member should not wait for the read. New events are sent in the next step.
             sendBatches(nowNanos);
+            mayHaveEvents |= ranges.wake();
             if (mayHaveEvents) {
                 long before = queuedBytes();
                 mayHaveEvents = ranges.read();

@@ -32,6 +32,10 @@ final class MemberRanges implements DeliveryQueue.Owner {
 
     private static final int QUEUE_BYTES_MAX = 4 << 20;
 
+    /// A stream that waits this long for its next attempt is set aside. Shorter waits are cheaper
+    /// in the queue.
+    private static final long LONG_PAUSE_NANOS = 10_000_000_000L;
+
     private final Dispatcher.Host host;
     private final boolean storesPosition;
     private final @Nullable StoredPositions storedRanges;
@@ -319,6 +323,23 @@ final class MemberRanges implements DeliveryQueue.Owner {
     }
 
     @Override
+    public long removals() {
+        return host.removals();
+    }
+
+    @Override
+    public boolean isRemoved(PendingEvent event) {
+        long removals = host.removals();
+        if (!event.isPlaceholder
+                && event.removals < host.lastRemovalIn(event.stream)
+                && host.isRemoved(event.stream, event.version, event.ordinal)) {
+            return true;
+        }
+        event.removals = removals;
+        return false;
+    }
+
+    @Override
     public long removalsBeforeRead() {
         return removalsBeforeRead;
     }
@@ -359,22 +380,21 @@ final class MemberRanges implements DeliveryQueue.Owner {
 
     /// Ends a batch.
     ///
-    /// @param error null unless the event after the handled ones has failed
+    /// @param failure null unless the event after the handled ones has failed
     void onAnswer(
             long id,
             List<PendingEvent> events,
             int count,
-            @Nullable String error,
-            boolean parks,
+            @Nullable HandlerFailure failure,
             long nowNanos) {
         queue.onAnswered(id);
-        overload.onAnswer(error != null);
+        overload.onAnswer(failure != null);
         events.subList(0, count).forEach(this::pass);
         handled += count;
         if (count < events.size()) {
             queue.putBack(events.subList(count, events.size()));
-            if (error != null && !events.get(count).range.isDropped) {
-                onFailed(events.get(count), error, parks, nowNanos);
+            if (failure != null && !events.get(count).range.isDropped) {
+                onFailed(events.get(count), failure, nowNanos);
             }
             if (events.stream().anyMatch(event -> event.range.isDropped)) {
                 queue.drop(event -> event.range.isDropped);
@@ -382,29 +402,47 @@ final class MemberRanges implements DeliveryQueue.Owner {
         }
     }
 
-    private void onFailed(PendingEvent event, String error, boolean parks, long nowNanos) {
+    private void onFailed(PendingEvent event, HandlerFailure failure, long nowNanos) {
         failures++;
         changes++;
         int count = event.range.attempts.onFailed(event.stream, event.ordinal);
+        if (failure.allowsRetry(count >= settings.attempts())) {
+            long pause =
+                    failure.pauseNanos() > 0 ? failure.pauseNanos() : settings.backoffNanos(count);
+            // Neither the queue nor the checkpoint of its range waits for the stream (G6).
+            if (settings.isShared() && (pause >= LONG_PAUSE_NANOS || !hasRoom())) {
+                parking.setAside(event, stateAt(event, ParkedStream.State.RETRYING, count, ""));
+            }
+            queue.delay(event, nowNanos, pause);
+            return;
+        }
         // The error of an erased event may quote it, and must not be stored (G14).
-        if ((count < settings.attempts() && !parks)
-                || (!event.isPlaceholder
-                        && host.isRemoved(event.stream, event.version, event.ordinal))) {
+        if (!event.isPlaceholder && host.isRemoved(event.stream, event.version, event.ordinal)) {
             queue.delay(event, nowNanos, settings.backoffNanos(count));
             return;
         }
         event.range.attempts.forget(event.ordinal);
-        parking.park(
-                event,
-                new ParkedStream(
-                        event.stream,
-                        ParkedStream.State.PARKED,
-                        event.version,
-                        event.ordinal,
-                        count,
-                        error,
-                        host.micros(),
-                        0));
+        parking.park(event, stateAt(event, ParkedStream.State.PARKED, count, failure.error()));
+    }
+
+    private ParkedStream stateAt(
+            PendingEvent event, ParkedStream.State state, int attempts, String error) {
+        return new ParkedStream(
+                event.stream,
+                state,
+                event.version,
+                event.ordinal,
+                attempts,
+                error,
+                host.micros(),
+                0);
+    }
+
+    /// Lets the streams catch up whose pause is over.
+    ///
+    /// @return whether there are any
+    boolean wake() {
+        return parking.wake();
     }
 
     /// Releases the revoked ranges that have no events in flight (G5).
@@ -435,8 +473,10 @@ final class MemberRanges implements DeliveryQueue.Owner {
         if (isolated != null && !isolated.range.isDropped) {
             onFailed(
                     isolated,
-                    "the member has died or timed out while it handled this event",
-                    false,
+                    new HandlerFailure(
+                            "the member has died or timed out while it handled this event",
+                            HandlerFailure.Parks.AFTER_LAST_ATTEMPT,
+                            0),
                     nowNanos);
         }
     }

@@ -17,6 +17,17 @@ sealed interface Parking permits Backlogs, EventParking {
     /// Parks an event that has failed too often. It waits in the queue, and is removed from it.
     void park(PendingEvent event, ParkedStream state);
 
+    /// Takes the stream of a failed event out of the queue, if possible, for as long as the queue
+    /// delays it. The stream then catches up as after a retry.
+    default void setAside(PendingEvent event, ParkedStream state) {}
+
+    /// Lets the streams catch up that were set aside, and are no longer delayed.
+    ///
+    /// @return whether there are any
+    default boolean wake() {
+        return false;
+    }
+
     void onHandled(PendingEvent event);
 
     void removeAll(OwnedRange range);

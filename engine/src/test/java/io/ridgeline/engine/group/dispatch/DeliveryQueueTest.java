@@ -29,6 +29,16 @@ class DeliveryQueueTest implements DeliveryQueue.Owner {
     }
 
     @Override
+    public boolean isRemoved(PendingEvent event) {
+        return false;
+    }
+
+    @Override
+    public long removals() {
+        return 0;
+    }
+
+    @Override
     public long removalsBeforeRead() {
         return 0;
     }

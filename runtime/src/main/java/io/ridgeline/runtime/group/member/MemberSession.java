@@ -12,6 +12,7 @@ import io.ridgeline.engine.group.Report;
 import io.ridgeline.engine.group.dispatch.Batch;
 import io.ridgeline.engine.group.dispatch.Dispatcher;
 import io.ridgeline.engine.group.dispatch.EventFeed;
+import io.ridgeline.engine.group.dispatch.HandlerFailure;
 import io.ridgeline.engine.group.dispatch.RangePosition;
 import io.ridgeline.runtime.call.ThreadLocalOutput;
 import io.ridgeline.runtime.group.feed.GroupOrigin;
@@ -32,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 final class MemberSession implements Dispatcher.Host {
     private static final int DEFAULT_BATCH_EVENTS = 100;
     private static final int BATCH_EVENTS_MAX = 4_096;
+    private static final int PAUSE_MILLIS_MAX = 86_400_000;
     private static final int BATCHES_MAX = 1_000;
     private static final int NAME_LENGTH_MAX = 100;
     private static final int ERROR_LENGTH_MAX = 500;
@@ -63,7 +65,8 @@ final class MemberSession implements Dispatcher.Host {
             throw GroupRefusals.replaced(group);
         }
         GroupSelection selection =
-                GroupSelection.of(status.getDefinition()).ofGroup(session.groupId());
+                GroupSelection.of(status.getDefinition())
+                        .ofGroup(status.getName(), session.groupId());
         GroupSettings settings = selection.settings(status.getRetries());
         resumes = ResumeRequests.of(node.places(), join, settings);
         if (join.getReportsTrimmed()) {
@@ -108,21 +111,31 @@ final class MemberSession implements Dispatcher.Host {
         return dispatcher;
     }
 
+    private static HandlerFailure failureOf(ConsumeRequest.Ack ack) {
+        HandlerFailure.Parks unlessAtOnce =
+                ack.getNeverPark()
+                        ? HandlerFailure.Parks.NEVER
+                        : HandlerFailure.Parks.AFTER_LAST_ATTEMPT;
+        return new HandlerFailure(
+                shortened(ack.getError()),
+                ack.getPark() ? HandlerFailure.Parks.AT_ONCE : unlessAtOnce,
+                TimeUnit.MILLISECONDS.toNanos(ack.getPauseMillis()));
+    }
+
     /// @throws RefusedException if the message is invalid
     void onMessage(ConsumeRequest message, long nowNanos) {
-
         switch (message.getMessageCase()) {
             case JOIN -> throw RefusedException.invalid("join", "must be the first message only");
             case ACK -> {
                 ConsumeRequest.Ack ack = message.getAck();
                 requireAtMost("ack.batch_events", ack.getBatchEvents(), BATCH_EVENTS_MAX);
+                requireAtMost("ack.pause_millis", ack.getPauseMillis(), PAUSE_MILLIS_MAX);
                 profile.onAnswered(ack.getBatch(), nowNanos);
                 dispatcher.onAnswer(
                         ack.getBatch(),
                         ack.getGeneration(),
                         ack.getHandled(),
-                        ack.hasError() ? shortened(ack.getError()) : null,
-                        ack.getPark(),
+                        ack.hasError() ? failureOf(ack) : null,
                         ack.getBatchEvents(),
                         nowNanos);
             }
