@@ -96,6 +96,7 @@ final class Bounds {
     /// {@return the position just before the first event at or after a time}
     private Optional<Position> beforeFirst(Source source, Instant time, Position end) {
         return client.read(source)
+                .processStreams()
                 .since(time)
                 .atLeast(end)
                 .first()

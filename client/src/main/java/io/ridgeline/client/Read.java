@@ -189,6 +189,13 @@ public final class Read {
         return includingNotices();
     }
 
+    /// Also returns the events that processes keep in their own streams, as a full copy needs. By
+    /// default, a read gets them only if it names them, as with the prefix `checkout/`.
+    public Read processStreams() {
+        filter.setProcessStreams(true);
+        return this;
+    }
+
     Read includingNotices() {
         filter.setErasureNotices(true);
         return this;

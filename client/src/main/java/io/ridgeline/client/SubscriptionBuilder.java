@@ -205,6 +205,13 @@ public final class SubscriptionBuilder {
         return this;
     }
 
+    /// Also delivers the events that processes keep in their own streams, as a full copy needs. By
+    /// default, a subscription gets them only if it names them, as with the prefix `checkout/`.
+    public SubscriptionBuilder processStreams() {
+        filter.setProcessStreams(true);
+        return this;
+    }
+
     /// Delivers a [placeholder][RecordedEvent#isTrimmed] for each selected event that was trimmed
     /// before the subscription reached it, instead of calling [EventHandler#onTrimmed]. Implies
     /// [#ordered].

@@ -102,6 +102,7 @@ public final class WholeTransactions implements EventHandler {
             held.partitions()
                     .forEach((partition, place) ->
                             client.read(Source.partition(partition))
+                                    .processStreams()
                                     .from(place.sequence())
                                     .atLeast(whole.start)
                                     .first()

@@ -5,9 +5,34 @@ import java.util.List;
 /// The beginnings of names. A prefix may end with a `*`, which stands for anything. So `order-` and
 /// `order-*` are the same, and `a**` selects the names that begin with `a*`.
 ///
+/// In a filter, a prefix may also begin with `*/`, which stands for any tenant. So `*/box-` selects
+/// `acme/box-1` and `bolt/box-2`.
+///
 /// A node reads each prefix of a request once, and stores only the beginning.
 public final class Prefixes {
+    private static final String ANY_TENANT = "*/";
+
     private Prefixes() {}
+
+    /// {@return whether a prefix selects streams under any tenant}
+    public static boolean hasAnyTenant(String prefix) {
+        return prefix.startsWith(ANY_TENANT);
+    }
+
+    /// {@return the index in a stream's name after the part that a filter's beginning matches; −1
+    /// if it does not select the stream} A tenant ends at the first slash, and is not reserved.
+    public static int indexAfter(String beginning, String stream) {
+        if (!hasAnyTenant(beginning)) {
+            return stream.startsWith(beginning) ? beginning.length() : -1;
+        }
+        int slash = stream.indexOf('/');
+        int length = beginning.length() - 1;
+        boolean matches =
+                slash > 0
+                        && !stream.startsWith(ReservedNames.PREFIX)
+                        && stream.regionMatches(slash, beginning, 1, length);
+        return matches ? slash + length : -1;
+    }
 
     /// {@return whether a text ends with a `*`}
     public static boolean hasStar(String text) {

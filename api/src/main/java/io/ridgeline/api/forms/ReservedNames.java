@@ -51,5 +51,11 @@ public final class ReservedNames {
     /// The label in which the group of a projection has the name of that.
     public static final String PROJECTION_LABEL = "projection";
 
+    /// The type of the event that ends each decision of a process.
+    public static final String PROCESS_DECIDED_TYPE = "ProcessInputDecided";
+
+    /// The key of the tag in which the event of a process's timer has the name of that process.
+    public static final String PROCESS_TIMER_TAG = "process-timer";
+
     private ReservedNames() {}
 }

@@ -40,7 +40,8 @@ public final class IncompleteTransactions {
     static IncompleteTransactions find(RidgelineClient client, Progress progress) {
         IncompleteTransactions incomplete = new IncompleteTransactions(Map.of());
         Position end;
-        try (EventIterator events = client.read(Source.all()).unordered().iterator()) {
+        try (EventIterator events =
+                client.read(Source.all()).processStreams().unordered().iterator()) {
             events.forEachRemaining(event -> {
                 progress.add(1);
                 TransactionTag.of(event)
@@ -51,7 +52,7 @@ public final class IncompleteTransactions {
         if (!incomplete.isEmpty()) {
             // The read has ended at another moment in each partition.
             try (EventIterator later =
-                    client.read(Source.all()).after(end).unordered().iterator()) {
+                    client.read(Source.all()).processStreams().after(end).unordered().iterator()) {
                 later.forEachRemaining(event ->
                         TransactionTag.of(event)
                                 .filter(incomplete.found::containsKey)
@@ -71,7 +72,12 @@ public final class IncompleteTransactions {
         times.forEach((transaction, time) ->
                 byTime.computeIfAbsent(time, _ -> new ArrayList<>()).add(transaction));
         try (Stream<RecordedEvent> placeholders =
-                client.read(Source.all()).unordered().type(ReservedNames.SKIPPED_TYPE).stream()) {
+                client
+                        .read(Source.all())
+                        .processStreams()
+                        .unordered()
+                        .type(ReservedNames.SKIPPED_TYPE)
+                        .stream()) {
             placeholders
                     .filter(RecordedEvent::isErased)
                     .forEach(event ->

@@ -137,7 +137,11 @@ public final class SourceOptions {
             List<Integer> longer = new ArrayList<>();
             for (int partition : lineage.partitions()) {
                 try (EventIterator last =
-                        client.read(Source.partition(partition)).backward().limit(1).iterator()) {
+                        client.read(Source.partition(partition))
+                                .processStreams()
+                                .backward()
+                                .limit(1)
+                                .iterator()) {
                     if (last.hasNext()) {
                         long end = last.next().sequence();
                         places.put(partition, new Position.Place(0, Math.min(sequence - 1, end)));

@@ -199,7 +199,12 @@ final class EarlierInputs {
             return false;
         }
         try (Stream<RecordedEvent> next =
-                client.read(Source.all()).afterOrdinal(start).limit(FOLLOWING_MAX).stream()) {
+                client
+                        .read(Source.all())
+                        .processStreams()
+                        .afterOrdinal(start)
+                        .limit(FOLLOWING_MAX)
+                        .stream()) {
             long lost =
                     next.map(RecordedEvent::id)
                             .filter(id ->

@@ -53,7 +53,11 @@ public final class ExportCommand extends ClientCommand {
             } while (!token.isEmpty());
             long lost;
             try (EventIterator events =
-                    client.read(Source.all()).ordered().linearizable().iterator()) {
+                    client.read(Source.all())
+                            .processStreams()
+                            .ordered()
+                            .linearizable()
+                            .iterator()) {
                 lost = printEvents(events, lines, progress);
                 printTimers(client, events.checkpoint(), lines, progress);
             }

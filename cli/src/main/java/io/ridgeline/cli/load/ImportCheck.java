@@ -108,6 +108,7 @@ public final class ImportCheck {
                 each -> wanted.put(new KeyedId(each.partitionKey(), each.event().id()), each));
         try (EventIterator stored =
                 client.read(Source.all())
+                        .processStreams()
                         .afterOrdinal(start - 1)
                         .limit(SCAN_FACTOR * imported.size())
                         .iterator()) {

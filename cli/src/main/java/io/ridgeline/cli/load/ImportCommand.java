@@ -290,7 +290,8 @@ public final class ImportCommand extends ClientCommand {
     }
 
     private static @Nullable Long lastOrdinal(RidgelineClient client) {
-        try (Stream<RecordedEvent> last = client.read(Source.all()).backward().limit(1).stream()) {
+        try (Stream<RecordedEvent> last =
+                client.read(Source.all()).processStreams().backward().limit(1).stream()) {
             return last.findFirst().map(RecordedEvent::ordinal).orElse(null);
         }
     }

@@ -87,7 +87,9 @@ final class CauseQueries {
                                             "ids has '%s'; enter whole UUIDs".formatted(id))));
         }
         return ScanStep.forward(
-                client.read(Source.all()).afterOrdinal(parameters.ordinal("after")),
+                client.read(Source.all())
+                        .processStreams()
+                        .afterOrdinal(parameters.ordinal("after")),
                 event -> {
                     Optional<UUID> cause =
                             Causation.of(event.metadataText()).cause().filter(known::contains);

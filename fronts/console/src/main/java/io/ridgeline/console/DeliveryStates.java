@@ -2,6 +2,7 @@ package io.ridgeline.console;
 
 import io.ridgeline.admin.json.GroupJson;
 import io.ridgeline.admin.json.JsonFields;
+import io.ridgeline.api.forms.Prefixes;
 import io.ridgeline.api.forms.ReservedNames;
 import io.ridgeline.client.GroupStatus;
 import io.ridgeline.client.Groups;
@@ -79,7 +80,8 @@ final class DeliveryStates {
                 };
         return isInSource
                 && (group.streamPrefixes().isEmpty()
-                        || group.streamPrefixes().stream().anyMatch(event.stream()::startsWith))
+                        || group.streamPrefixes().stream()
+                                .anyMatch(each -> Prefixes.indexAfter(each, event.stream()) >= 0))
                 && (group.types().isEmpty() || group.types().contains(event.type()))
                 && event.tags().containsAll(group.tags())
                 && isCreatedInTime(group);

@@ -66,14 +66,14 @@ record EventSelection(Source source, String streamPrefix, String type, @Nullable
 
     /// {@return whether an event of the source is selected}
     boolean matches(RecordedEvent event) {
-        return event.stream().startsWith(streamPrefix)
+        return Prefixes.indexAfter(streamPrefix, event.stream()) >= 0
                 && (type.isEmpty() || type.equals(event.type()))
                 && (tag == null || event.tags().contains(tag));
     }
 
     /// {@return a read of the selected events}
     Read read(RidgelineClient client) {
-        Read read = client.read(source);
+        Read read = client.read(source).processStreams();
         if (!streamPrefix.isEmpty()) {
             read.streamPrefix(Prefixes.of(streamPrefix));
         }
@@ -111,7 +111,7 @@ record EventSelection(Source source, String streamPrefix, String type, @Nullable
     }
 
     SubscriptionBuilder subscribe(RidgelineClient client) {
-        SubscriptionBuilder subscription = client.subscribe(source);
+        SubscriptionBuilder subscription = client.subscribe(source).processStreams();
         if (!streamPrefix.isEmpty()) {
             subscription.streamPrefix(Prefixes.of(streamPrefix));
         }

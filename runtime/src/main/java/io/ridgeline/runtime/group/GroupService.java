@@ -420,7 +420,9 @@ public final class GroupService {
     private GroupChange withEventsAfter(GroupOrigin origin, GroupChange change) {
         GroupSelection selection =
                 GroupSelection.of(change.getStatus().getDefinition())
-                        .ofGroup(change.getStatus().getCreatedMicros());
+                        .ofGroup(
+                                change.getStatus().getName(),
+                                change.getStatus().getCreatedMicros());
         GroupSettings settings = selection.settings(change.getStatus().getRetries());
         Group.Checkpoints start =
                 new Group.Checkpoints(

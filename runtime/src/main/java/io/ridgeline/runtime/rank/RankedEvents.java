@@ -22,7 +22,8 @@ public sealed interface RankedEvents {
     record OfStreams(String prefix) implements RankedEvents {
         @Override
         public Filter filter() {
-            return Filter.newBuilder().addStreamPrefixes(prefix).build();
+            // Stored marks count the events of processes.
+            return Filter.newBuilder().addStreamPrefixes(prefix).setProcessStreams(true).build();
         }
 
         @Override

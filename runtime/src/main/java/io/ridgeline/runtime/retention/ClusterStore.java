@@ -291,7 +291,7 @@ final class ClusterStore implements RetentionStore {
 
         private GroupSelection selectionOf(GroupHold hold) {
             return selections.computeIfAbsent(
-                    hold.group(), _ -> GroupSelection.decode(hold.selection()));
+                    hold.group(), name -> GroupSelection.decode(name, hold.selection()));
         }
     }
 }

@@ -136,7 +136,7 @@ final class ReleaseBatch {
 
     private GroupSelection selectionOf(GroupHold hold) {
         return selections.computeIfAbsent(
-                hold.group(), _ -> GroupSelection.decode(hold.selection()));
+                hold.group(), name -> GroupSelection.decode(name, hold.selection()));
     }
 
     private void write(Map<Pending, ReleasePlan> plans, SortedMap<String, GroupHold> decidedOn) {

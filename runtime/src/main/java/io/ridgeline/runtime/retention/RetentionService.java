@@ -174,7 +174,7 @@ public final class RetentionService {
     private RetentionRule withBeginning(RetentionRule given, CallAccess caller) {
         String prefix = given.getPrefix();
         if (given.getWholeName()
-                || Prefixes.of(prefix).equals(prefix)
+                || (Prefixes.of(prefix).equals(prefix) && !Prefixes.hasAnyTenant(prefix))
                 || store.read(new ReadSnapshot(reads)).rules().find(given).isPresent()) {
             return given;
         }

@@ -11,6 +11,12 @@ public final class PrefixParser {
 
     /// {@return the beginning for the prefix in a field}
     public static String parse(String field, String prefix) {
+        if (Prefixes.hasAnyTenant(prefix)) {
+            throw RefusedException.invalid(
+                    field,
+                    "'%s' stands for all tenants only in the filter of a read, a subscription or a group; name one tenant here"
+                            .formatted(prefix));
+        }
         try {
             return Prefixes.beginningOf(prefix);
         } catch (IllegalArgumentException e) {

@@ -3,6 +3,7 @@ package io.ridgeline.runtime.group.feed;
 import static io.ridgeline.api.forms.ReservedNames.PROJECTION_LABEL;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.ridgeline.api.forms.Prefixes;
 import io.ridgeline.api.forms.ReservedNames;
 import io.ridgeline.api.v1.Filter;
 import io.ridgeline.api.v1.GroupAffinity;
@@ -15,6 +16,7 @@ import io.ridgeline.engine.request.SystemNames;
 import io.ridgeline.runtime.access.NoticeStreams;
 import io.ridgeline.runtime.access.StreamPrefixes;
 import io.ridgeline.runtime.read.cursor.EventFilter;
+import io.ridgeline.runtime.read.cursor.ProcessEvents;
 import io.ridgeline.runtime.read.scan.TrimmedEvents;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.refusal.Require;
@@ -57,11 +59,16 @@ public final class GroupSelection {
     private final EventFilter filter;
     private final long createdOrdinal;
 
+    /// The name of the group; empty if only the definition matters.
+    private final String group;
+
     private GroupSelection(GroupDefinition definition) {
-        this(definition, EventFilter.of(definition.getFilter()), Long.MAX_VALUE);
+        this(definition, EventFilter.of(definition.getFilter()), Long.MAX_VALUE, "");
     }
 
-    private GroupSelection(GroupDefinition definition, EventFilter filter, long createdOrdinal) {
+    private GroupSelection(
+            GroupDefinition definition, EventFilter filter, long createdOrdinal, String group) {
+        this.group = group;
         this.definition = definition;
         this.filter = filter;
         this.createdOrdinal = createdOrdinal;
@@ -70,8 +77,8 @@ public final class GroupSelection {
     /// {@return the same selection, with the events that trims hold for a group}
     ///
     /// @param groupId the id of that group, which is the time of its creation
-    public GroupSelection ofGroup(long groupId) {
-        return new GroupSelection(definition, filter, createdOrdinal(groupId));
+    public GroupSelection ofGroup(String name, long groupId) {
+        return new GroupSelection(definition, filter, createdOrdinal(groupId), name);
     }
 
     /// {@return the last ordinal before the creation of a group; −1 if its time is 0}
@@ -144,8 +151,10 @@ public final class GroupSelection {
     }
 
     /// {@return the selection with an encoded definition, as a group stores it}
-    public static GroupSelection decode(ByteBuffer definition) {
-        return new GroupSelection(parse(definition));
+    public static GroupSelection decode(String name, ByteBuffer encoded) {
+        GroupDefinition definition = parse(encoded);
+        return new GroupSelection(
+                definition, EventFilter.of(definition.getFilter()), Long.MAX_VALUE, name);
     }
 
     private static GroupDefinition parse(ByteBuffer definition) {
@@ -229,7 +238,10 @@ public final class GroupSelection {
                         : List.of(definition.getStream());
         return allowed.isEmpty()
                 || (!selected.isEmpty()
-                        && selected.stream().allMatch(each -> StreamPrefixes.match(allowed, each)));
+                        && selected.stream()
+                                .allMatch(each ->
+                                        !Prefixes.hasAnyTenant(each)
+                                                && StreamPrefixes.match(allowed, each)));
     }
 
     /// {@return an estimate of the heap that it holds}
@@ -262,9 +274,18 @@ public final class GroupSelection {
 
     boolean hasSource(Transaction transaction, Events event) {
         return (definition.getPartitionKey().isEmpty()
-                        || definition.getPartitionKey().equals(transaction.partitionKey()))
+                        ? !isOfUnnamedProcess(transaction, event)
+                        : definition.getPartitionKey().equals(transaction.partitionKey()))
                 && (definition.getStream().isEmpty()
                         || definition.getStream().equals(NoticeStreams.subjectOf(event.stream())));
+    }
+
+    /// The router of a process gets its streams, whatever its filter.
+    private boolean isOfUnnamedProcess(Transaction transaction, Events event) {
+        String process = ProcessEvents.processOf(transaction, event);
+        return process != null
+                && !filter.asksFor(process)
+                && !group.startsWith(process + ".router");
     }
 
     TrimmedEvents trimmedEvents() {
@@ -336,6 +357,7 @@ public final class GroupSelection {
         }
         return String.join(", ", parts)
                 + (parts.size() == 1 ? ", all events" : "")
+                + (given.getProcessStreams() ? ", streams of processes" : "")
                 + (wantsNotices() ? ", erasure notices" : "");
     }
 }

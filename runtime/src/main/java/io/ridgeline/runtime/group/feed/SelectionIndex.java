@@ -1,5 +1,6 @@
 package io.ridgeline.runtime.group.feed;
 
+import io.ridgeline.api.forms.Prefixes;
 import io.ridgeline.api.v1.Filter;
 import io.ridgeline.api.v1.GroupDefinition;
 import io.ridgeline.runtime.wire.QueryParser;
@@ -56,7 +57,8 @@ final class SelectionIndex<T> {
                 }
             }
         } else if (filter.getStreamPrefixesCount() > 0
-                && !filter.getStreamPrefixesList().contains("")) {
+                && filter.getStreamPrefixesList().stream()
+                        .noneMatch(each -> each.isEmpty() || Prefixes.hasAnyTenant(each))) {
             filter.getStreamPrefixesList().forEach(prefix -> file(byPrefix, prefix, value));
         } else {
             others.add(value);

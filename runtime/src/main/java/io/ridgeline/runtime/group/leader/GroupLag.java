@@ -51,7 +51,7 @@ final class GroupLag {
     GroupLag(Group group, NewEventWatcher watcher, long nowNanos) {
         this.group = group;
         this.watcher = watcher;
-        selection = GroupSelection.of(group.settings()).ofGroup(group.id());
+        selection = GroupSelection.of(group.settings()).ofGroup(group.name(), group.id());
         watch = watcher.watch(selection, this::onOutdated);
         searchedAtNanos = nowNanos - SEARCH_PAUSE_NANOS;
         movedAtNanos = nowNanos;

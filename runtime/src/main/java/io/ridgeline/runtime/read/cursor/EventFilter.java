@@ -1,10 +1,10 @@
 package io.ridgeline.runtime.read.cursor;
 
+import io.ridgeline.api.forms.Prefixes;
 import io.ridgeline.api.forms.ReservedNames;
 import io.ridgeline.api.v1.Filter;
 import io.ridgeline.engine.query.HiddenEvents;
 import io.ridgeline.runtime.access.NoticeStreams;
-import io.ridgeline.runtime.access.StreamPrefixes;
 import io.ridgeline.runtime.wire.QueryParser;
 import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.Query;
@@ -127,10 +127,11 @@ public final class EventFilter {
 
     /// {@return a selection of at least the stored events that match; null if it would be all}
     @Nullable Selection selection() {
-        if (streamPrefixes.isEmpty()
-                && types.isEmpty()
-                && tags.isEmpty()
-                && query.equals(Query.ALL)) {
+        List<String> indexed =
+                streamPrefixes.stream().anyMatch(Prefixes::hasAnyTenant)
+                        ? List.of()
+                        : streamPrefixes;
+        if (indexed.isEmpty() && types.isEmpty() && tags.isEmpty() && query.equals(Query.ALL)) {
             return null;
         }
         // Each item of the query repeats these lists, so long ones are left to the check of events.
@@ -146,14 +147,11 @@ public final class EventFilter {
                                                 .toList()))
                         .toList();
         if (!wantsNotices) {
-            return new Selection(streamPrefixes, new Query(items));
+            return new Selection(indexed, new Query(items));
         }
         Query.Item notices = new Query.Item(List.of(NoticeStreams.TYPE), List.of());
         return new Selection(
-                Stream.concat(
-                                streamPrefixes.stream(),
-                                streamPrefixes.stream().map(NoticeStreams::of))
-                        .toList(),
+                Stream.concat(indexed.stream(), indexed.stream().map(NoticeStreams::of)).toList(),
                 new Query(Stream.concat(items.stream(), Stream.of(notices)).toList()));
     }
 
@@ -168,14 +166,34 @@ public final class EventFilter {
         return !wantsNotices && NoticeStreams.contains(event.stream());
     }
 
+    /// {@return whether the filter asks for the streams of a process, rather than happening to
+    /// select them}
+    public boolean asksFor(String process) {
+        String folder = process + "/";
+        boolean namesContent = !types.isEmpty() || !tags.isEmpty() || !query.equals(Query.ALL);
+        return given.getProcessStreams()
+                || given.getStreamPattern().contains(folder)
+                || (streamPrefixes.isEmpty()
+                        ? namesContent
+                        : streamPrefixes.stream().anyMatch(prefix -> prefix.startsWith(folder)));
+    }
+
+    private boolean hasPrefix(String stream) {
+        for (String prefix : streamPrefixes) {
+            if (Prefixes.indexAfter(prefix, stream) >= 0) {
+                return true;
+            }
+        }
+        return streamPrefixes.isEmpty();
+    }
+
     /// {@return whether an event satisfies all criteria}
     public boolean matches(Events event) {
         if (wantsNotices && NoticeStreams.contains(event.stream())) {
             String subject = NoticeStreams.subjectOf(event.stream());
-            return StreamPrefixes.match(streamPrefixes, subject)
-                    && (streamPattern == null || streamPattern.test(subject));
+            return hasPrefix(subject) && (streamPattern == null || streamPattern.test(subject));
         }
-        return StreamPrefixes.match(streamPrefixes, event)
+        return (streamPrefixes.isEmpty() || hasPrefix(event.stream()))
                 && event.createdMicros() >= createdFromMicros
                 && query.matches(event)
                 && (streamPattern == null || streamPattern.test(event.stream()))

@@ -9,6 +9,7 @@ import io.ridgeline.engine.request.SystemNames;
 import io.ridgeline.runtime.access.CallAccess;
 import io.ridgeline.runtime.read.cursor.EventFilter;
 import io.ridgeline.runtime.read.cursor.PartitionCursor;
+import io.ridgeline.runtime.read.cursor.ProcessEvents;
 import io.ridgeline.runtime.read.log.ConfirmedLog;
 import io.ridgeline.runtime.read.merge.PartitionMerge;
 import io.ridgeline.runtime.read.position.KeyPartitions;
@@ -47,6 +48,7 @@ public abstract sealed class EventScan implements AutoCloseable permits SerialSc
     /// The events that a scan delivers.
     ///
     /// @param ends the partitions that are not read up to their published state
+    /// @param isOfKey whether it reads one partition key, or one stream of it
     /// @param isEndless whether it waits for new events
     record Scope(
             CallAccess access,
@@ -54,6 +56,7 @@ public abstract sealed class EventScan implements AutoCloseable permits SerialSc
             long limit,
             Map<Partition, ReadIndex.UpTo> ends,
             boolean isOfStream,
+            boolean isOfKey,
             boolean isEndless,
             boolean followsChildren) {}
 
@@ -80,6 +83,7 @@ public abstract sealed class EventScan implements AutoCloseable permits SerialSc
                         EVERYTHING,
                         Long.MAX_VALUE,
                         Map.of(ofKey.owner(), end),
+                        true,
                         true,
                         false,
                         true);
@@ -163,7 +167,7 @@ public abstract sealed class EventScan implements AutoCloseable permits SerialSc
         boolean goesOn = true;
         if (!scope.access().canSee(event) || isUnrequested(event)) {
             cursor.onGap();
-        } else if (scope.filter().matches(event)) {
+        } else if (scope.filter().matches(event) && !isOfUnnamedProcess(transaction, event)) {
             eventsLeft--;
             goesOn = sink.accept(cursor.toStored(transaction, event));
         }
@@ -177,6 +181,15 @@ public abstract sealed class EventScan implements AutoCloseable permits SerialSc
         return SystemNames.isReserved(stream)
                 && (scope.filter().hides(event)
                         || (!scope.isOfStream() && SnapshotStreams.contains(stream)));
+    }
+
+    /// The node itself needs all events. It also reads for groups, which apply the rule themselves.
+    private boolean isOfUnnamedProcess(Transaction transaction, Events event) {
+        if (scope.isOfKey() || scope.access().equals(CallAccess.NODE)) {
+            return false;
+        }
+        String process = ProcessEvents.processOf(transaction, event);
+        return process != null && !scope.filter().asksFor(process);
     }
 
     final void onEnded(ScanLane lane, PartitionEnd end) {

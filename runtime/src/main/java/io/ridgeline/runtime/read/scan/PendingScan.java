@@ -87,6 +87,8 @@ public final class PendingScan {
                         request.limit(),
                         ends,
                         request.source() instanceof ScanRequest.Source.OfStream,
+                        request.source() instanceof ScanRequest.Source.OfStream
+                                || request.source() instanceof ScanRequest.Source.OfKey,
                         end == null,
                         request.followsChildren());
         return merge == null
