@@ -129,6 +129,7 @@
     <kafka.version>4.4.0</kafka.version>
     <pekko-scala.version>2.13.18</pekko-scala.version>
     <kotlin.version>2.3.10</kotlin.version>
+    <spring-boot.oldest.version>3.5.0</spring-boot.oldest.version>
     <spring-boot.version>4.2.0</spring-boot.version>
 
     <clean-plugin.version>3.5.0</clean-plugin.version>

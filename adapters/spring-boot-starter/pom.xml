@@ -38,6 +38,8 @@
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter</artifactId>
+      <!-- Gradle takes the highest version that anybody names, so this is the oldest that is supported. -->
+      <version>${spring-boot.oldest.version}</version>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>

@@ -157,6 +157,45 @@ class PublishedLibrariesIT {
                         "ridgeline-testkit");
     }
 
+    /// Gradle takes the highest version that any POM names. Spring 6 does not pause the cached
+    /// context of an earlier test, whose projection has the same tables.
+    @Test
+    void gradleBuildsAnApplicationOnTheOldestSpringBootWithTwoContextsOnOneDatabase()
+            throws IOException {
+        Path gradle = TestEnvironment.toolOrSkip("gradle", "gradle");
+        Path application = Files.createDirectory(folder.resolve("gradle-cart"));
+        succeeds(
+                Command.bash(
+                        application,
+                        """
+                        cp -R "$1/examples/spring-cart/src" "$2/build.gradle" .
+                        cp "$2/OtherContextTest.java.txt" src/test/java/com/example/cart/OtherContextTest.java
+                        touch settings.gradle
+                        """,
+                        release.toString(),
+                        ROOT.resolve("integration-tests/src/test/resources/gradle").toString()));
+
+        succeeds(
+                Command.of(
+                                application,
+                                gradle.toString(),
+                                "--no-daemon",
+                                "--gradle-user-home=" + ROOT.resolve("target/gradle-home"),
+                                "-Dorg.gradle.jvmargs=-XX:TieredStopAtLevel=1",
+                                "-PridgelineRepository=" + repository().toUri(),
+                                "-PridgelineVersion=" + VERSION,
+                                "test")
+                        .with("JAVA_HOME", System.getProperty("java.home")));
+
+        for (String test : List.of("ShopTest", "OtherContextTest")) {
+            Path report =
+                    application.resolve(
+                            "build/test-results/test/TEST-com.example.cart." + test + ".xml");
+            assertThat(XmlFile.read(report).texts("//testcase[not(skipped)]/@name"))
+                    .hasSizeGreaterThanOrEqualTo(4);
+        }
+    }
+
     /// Other tests run these programs, but compile them without their POMs.
     @ParameterizedTest
     @ValueSource(strings = {"java-quickstart", "postgres-projection", "schema-evolution"})
