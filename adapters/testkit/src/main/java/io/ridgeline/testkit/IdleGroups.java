@@ -14,12 +14,19 @@ import io.ridgeline.testkit.internal.Deadline;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 
 /// One wait until all groups are idle. They are idle once each has handled all events, and the
 /// store has not grown meanwhile.
 final class IdleGroups {
     /// After this time, the wait for one group looks for parked events in all of them.
     private static final Duration SLICE = Duration.ofMillis(250);
+
+    private static final Pattern PROCESS_GROUP =
+            Pattern.compile(".+\\.(router(\\.[0-9]+)?|decisions)");
 
     private final RidgelineClient client;
     private final List<RidgelineClient> attached;
@@ -37,7 +44,37 @@ final class IdleGroups {
 
     /// @throws AssertionError if the groups cannot become idle, or have not in time
     void await() {
-        if (!deadline.await(this::areIdle)) {
+        await(this::areIdle);
+    }
+
+    /// Waits for the due timers, and for the groups that can make progress. Unlike [#await], it
+    /// accepts parked events, and groups that are blocked or have no member.
+    void awaitActive() {
+        await(() -> isSettled(group -> true));
+    }
+
+    /// Waits like [#awaitActive], but only for the routing and the decisions of processes.
+    void awaitProcesses() {
+        Predicate<GroupStatus> decides = group -> PROCESS_GROUP.matcher(group.name()).matches();
+        if (client.groups().list().stream().anyMatch(decides)) {
+            await(() -> isSettled(decides));
+        }
+    }
+
+    private boolean isSettled(Predicate<GroupStatus> wanted) {
+        Position end = client.end(Source.all());
+        for (GroupStatus group : client.groups().list()) {
+            if (wanted.test(group)
+                    && group.memberCount() > 0
+                    && !hasCaughtUp(group, blocked -> {})) {
+                return false;
+            }
+        }
+        return isQuietSince(end);
+    }
+
+    private void await(BooleanSupplier condition) {
+        if (!deadline.await(condition)) {
             throw new AssertionError(
                     "the groups are not idle after %d ms: %s"
                             .formatted(timeout.toMillis(), obstacle));
@@ -51,16 +88,20 @@ final class IdleGroups {
             return false;
         }
         Position end = client.end(Source.all());
-        if (!groups().stream().allMatch(this::hasCaughtUp)) {
+        if (!groups().stream().allMatch(group -> hasCaughtUp(group, this::failBlocked))) {
             return false;
         }
         // A group also catches up by parking an event.
         for (GroupStatus group : groups()) {
             if (group.retryingStreams() > 0) {
-                obstacle = "group " + group.name() + " is retrying parked events";
+                obstacle = "group " + group.name() + " is retrying failed events";
                 return false;
             }
         }
+        return isQuietSince(end);
+    }
+
+    private boolean isQuietSince(Position end) {
         Optional<PendingTimer> due =
                 client.timers().list().onlyDue().stream().filter(it -> !it.isPaused()).findAny();
         if (due.isPresent()) {
@@ -111,14 +152,19 @@ final class IdleGroups {
         return all;
     }
 
-    private boolean hasCaughtUp(GroupStatus group) {
+    private void failBlocked(RidgelineException blocked) {
+        List<GroupStatus> unused = groups();
+        throw new AssertionError(blocked.getMessage(), blocked);
+    }
+
+    private boolean hasCaughtUp(GroupStatus group, Consumer<RidgelineException> onBlocked) {
         try {
             client.group(group.name()).await(Position.START, SLICE);
             return true;
         } catch (RidgelineException e) {
             if (e.code() == ErrorCode.GROUP_BLOCKED) {
-                List<GroupStatus> unused = groups();
-                throw new AssertionError(e.getMessage(), e);
+                onBlocked.accept(e);
+                return true;
             }
             // A group may have been deleted since it was listed.
             if (e.code() != ErrorCode.TIMEOUT && e.code() != ErrorCode.NOT_FOUND) {

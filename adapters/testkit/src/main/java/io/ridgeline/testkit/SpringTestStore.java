@@ -2,6 +2,7 @@ package io.ridgeline.testkit;
 
 import io.ridgeline.client.RidgelineClient;
 import java.time.Clock;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -12,6 +13,7 @@ import org.springframework.beans.factory.support.BeanDefinitionRegistry;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.SmartLifecycle;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.test.context.ContextConfigurationAttributes;
 import org.springframework.test.context.ContextCustomizer;
@@ -24,10 +26,36 @@ import org.springframework.test.context.junit.jupiter.SpringExtension;
 /// finds this class in `spring.factories`.
 final class SpringTestStore implements ContextCustomizerFactory {
     private static final String STORE = "ridgelineTestStore";
+    private static final String STARTER_PACKAGE = "io.ridgeline.spring";
     private static final String CLOCK = "ridgelineTestClock";
 
     static TestStore of(ExtensionContext test) {
         return SpringExtension.getApplicationContext(test).getBean(STORE, TestStore.class);
+    }
+
+    /// Starts the projections, processes and groups of a test's context, if they are paused.
+    ///
+    /// @return pauses them again. Cached contexts have different stores, but may share a database,
+    ///   and Spring 6 lets all of them run
+    static Runnable resume(ExtensionContext test) {
+        List<SmartLifecycle> own =
+                SpringExtension.getApplicationContext(test)
+                        .getBeansOfType(SmartLifecycle.class, false, false)
+                        .values()
+                        .stream()
+                        .filter(bean -> bean.getClass().getPackageName().equals(STARTER_PACKAGE))
+                        .sorted(Comparator.comparingInt(SmartLifecycle::getPhase))
+                        .toList();
+        own.stream()
+                .filter(bean -> bean.isAutoStartup() && !bean.isRunning())
+                .forEach(SmartLifecycle::start);
+        return () -> {
+            for (int i = own.size() - 1; i >= 0; i--) {
+                if (own.get(i).isRunning()) {
+                    own.get(i).stop();
+                }
+            }
+        };
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.ridgeline.testkit;
 
+import io.ridgeline.client.AccessDeniedException;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.testkit.internal.Cluster;
 import io.ridgeline.testkit.internal.Hosts;
@@ -10,6 +11,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -31,6 +34,7 @@ import org.jspecify.annotations.Nullable;
 /// Nodes are numbered from 1. All methods block. Thread-safe.
 public final class TestStore implements AutoCloseable {
     private static final int NODES_MAX = 7;
+    private static final int STOPS_MAX = 1_000;
     private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(30);
 
     /// The commit times in ordinals end in 2091.
@@ -149,10 +153,12 @@ public final class TestStore implements AutoCloseable {
         return Instant.now().plus(lead);
     }
 
-    /// Moves the [#clock] of the application and of all nodes ahead, and waits until retention has
-    /// deleted the events that are due. Events that a consumer group has not handled are not due.
-    /// Timeouts and the leases of members do not notice the jump.
+    /// Moves the [#clock] of the application and of all nodes ahead. It stops at each timer on the
+    /// way until the groups have reacted, so the timers that they set can fire, too. Finally it
+    /// waits until retention has deleted the events that are due. Events that a consumer group has
+    /// not handled are not due. Timeouts and the leases of members do not notice the jump.
     ///
+    /// @throws AssertionError if a group that has members is still behind 30 seconds after a stop
     /// @throws IllegalArgumentException if the time is negative, or leads beyond 2089
     /// @throws IllegalStateException if no majority of the nodes runs; the clock has not moved then
     public synchronized void advance(Duration time) {
@@ -168,8 +174,40 @@ public final class TestStore implements AutoCloseable {
                     "cannot advance the clock while only the nodes %s run; restart a majority first"
                             .formatted(cluster.running()));
         }
-        lead = lead.plus(time);
-        cluster.setLead(lead);
+        Duration target = lead.plus(time);
+        try {
+            stopAtTimers(target);
+        } catch (AccessDeniedException e) {
+            // With logins, the store's client cannot see timers, so the clock moves in one step.
+        }
+        setLead(target);
+    }
+
+    private void stopAtTimers(Duration target) {
+        // A process may not have set its first timers yet. Other handlers may block on purpose.
+        new IdleGroups(client, clients, IDLE_TIMEOUT).awaitProcesses();
+        for (int stops = 0; ; stops++) {
+            Duration next =
+                    client.timers().list().stream()
+                            .filter(timer -> !timer.isPaused())
+                            .map(timer -> Duration.between(Instant.now(), timer.dueAt()))
+                            .min(Comparator.naturalOrder())
+                            .orElse(null);
+            if (next == null || next.compareTo(target) > 0) {
+                return;
+            } else if (stops == STOPS_MAX) {
+                throw new IllegalStateException(
+                        "the clock has stopped at %d timers, and further ones are due; advance it by less at a time"
+                                .formatted(STOPS_MAX));
+            }
+            setLead(Collections.max(List.of(lead, next)));
+            new IdleGroups(client, clients, IDLE_TIMEOUT).awaitActive();
+        }
+    }
+
+    private void setLead(Duration next) {
+        lead = next;
+        cluster.setLead(next);
     }
 
     /// Replaces the store with an empty one at the same addresses, in which all nodes run. It has

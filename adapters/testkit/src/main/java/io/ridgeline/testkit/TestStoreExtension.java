@@ -23,6 +23,8 @@ final class TestStoreExtension
     private static final ExtensionContext.Namespace NAMESPACE =
             ExtensionContext.Namespace.create(TestStoreExtension.class);
 
+    private static final String PAUSE = "pause";
+
     /// The owner of a store. The classes of a framework are loaded only if a test uses it.
     private enum Owner {
         JUNIT,
@@ -85,10 +87,18 @@ final class TestStoreExtension
             return store;
         }
 
+        void resumeSpring(ExtensionContext inner) {
+            if (Owner.of(inner) == Owner.SPRING) {
+                context.getStore(NAMESPACE)
+                        .put(List.of(PAUSE, context.getUniqueId()), SpringTestStore.resume(inner));
+            }
+        }
+
         void makeEmpty(ExtensionContext inner) {
             if (Owner.of(inner) == Owner.JUNIT) {
                 own().ifPresent(TestStore::reset);
             } else {
+                resumeSpring(inner);
                 store(inner).reset();
             }
         }
@@ -119,6 +129,12 @@ final class TestStoreExtension
 
     @Override
     public void afterAll(ExtensionContext context) {
+        Runnable pause =
+                context.getStore(NAMESPACE)
+                        .remove(List.of(PAUSE, context.getUniqueId()), Runnable.class);
+        if (pause != null) {
+            pause.run();
+        }
         TestStore own = context.getStore(NAMESPACE).remove(context.getUniqueId(), TestStore.class);
         if (own != null) {
             own.close();

@@ -115,6 +115,42 @@ class ClockIT {
     }
 
     @Test
+    void theClockStopsAtEachTimerSoThatHandlersCanSetTheNextOne() {
+        List<Instant> fired = new CopyOnWriteArrayList<>();
+        try (TestStore store = TestStore.start()) {
+            RidgelineClient client = store.client();
+            Runnable remind =
+                    () ->
+                            client.append("log-1")
+                                    .timer("week", Duration.ofDays(7), "WeekOver")
+                                    .send();
+            client.group("absent").create();
+            client.group("broken")
+                    .attempts(1)
+                    .start(event -> {
+                        throw new IllegalStateException("parks its stream");
+                    });
+            client.group("reminders")
+                    .start(event -> {
+                        fired.add(store.clock().instant());
+                        remind.run();
+                    });
+            Instant start = store.clock().instant();
+            remind.run();
+
+            store.advance(Duration.ofDays(28));
+
+            assertThat(fired)
+                    .map(time -> Duration.between(start, time).toDays())
+                    .containsExactly(7L, 14L, 21L, 28L);
+            assertThat(Duration.between(Instant.now(), store.clock().instant()))
+                    .isBetween(
+                            Duration.ofDays(28).minusMinutes(1),
+                            Duration.ofDays(28).plusSeconds(1));
+        }
+    }
+
+    @Test
     void theClockMovesOnlyAheadAndOnlyWithAMajority() {
         try (TestStore store = TestStore.start()) {
             for (Duration wrong : List.of(Duration.ofSeconds(-1), Duration.ofDays(100 * 365))) {
