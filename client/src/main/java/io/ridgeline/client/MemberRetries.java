@@ -1,6 +1,7 @@
 package io.ridgeline.client;
 
 import io.ridgeline.api.v1.ConsumeRequest;
+import io.ridgeline.client.internal.NeverParks;
 import java.time.Duration;
 
 /// The pauses that a member asks for after a failure, and whether it ever lets the group park.
@@ -21,7 +22,9 @@ record MemberRetries(long firstMillis, long longestMillis, boolean isEndless) {
             failure = later.failure();
             millis = later.pause().toMillis();
         }
-        ack.setError(describe(failure)).setPauseMillis((int) millis).setNeverPark(isEndless);
+        ack.setError(describe(failure))
+                .setPauseMillis((int) millis)
+                .setNeverPark(isEndless || failure instanceof NeverParks);
         return failure;
     }
 

@@ -8,6 +8,7 @@ import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.process.ProcessRunner;
 import io.ridgeline.client.process.ProcessState;
 import io.ridgeline.client.typed.TypedClient;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -41,6 +42,14 @@ public final class ApplicationProcesses implements Processes {
                                         : GroupStart.START)
                         .concurrency(manager.concurrency())
                         .attempts(manager.attempts());
+        if (manager.backoffMillis() > 0) {
+            builder.backoff(
+                    Duration.ofMillis(manager.backoffMillis()),
+                    Duration.ofMillis(manager.backoffMaxMillis()));
+        }
+        if (manager.retryWithoutEnd()) {
+            builder.retryWithoutEnd();
+        }
         if (manager.allowErased()) {
             builder.allowErased();
         }

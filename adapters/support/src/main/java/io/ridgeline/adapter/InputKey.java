@@ -49,11 +49,20 @@ final class InputKey {
                     selected.isEmpty()
                             || selected.stream()
                                     .map(Prefixes::withoutStar)
-                                    .anyMatch(it ->
-                                            beginning.startsWith(it) || it.startsWith(beginning)),
+                                    .anyMatch(
+                                            it -> overlap(beginning, it) || overlap(it, beginning)),
                     "has keyAfter %s, but the process selects only the streams %s"
                             .formatted(prefix, selected));
         }
+    }
+
+    /// {@return whether one prefix selects some of the streams of another} Any tenant may follow a
+    /// prefix without a slash.
+    private static boolean overlap(String wider, String narrower) {
+        return Prefixes.indexAfter(wider, narrower) >= 0
+                || (Prefixes.hasAnyTenant(narrower) && wider.indexOf('/') < 0)
+                || (Prefixes.hasAnyTenant(narrower)
+                        && narrower.startsWith("*" + wider.substring(wider.indexOf('/'))));
     }
 
     private static Field component(Method method, Class<?> record, String name) {

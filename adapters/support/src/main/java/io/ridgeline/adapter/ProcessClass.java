@@ -6,6 +6,7 @@ import io.ridgeline.adapter.process.OnEvent;
 import io.ridgeline.adapter.process.OnInput;
 import io.ridgeline.adapter.process.OnTimer;
 import io.ridgeline.adapter.process.ProcessManager;
+import io.ridgeline.client.Delivery;
 import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.process.ProcessDefinition;
 import io.ridgeline.client.process.ProcessState;
@@ -14,6 +15,7 @@ import io.ridgeline.client.typed.EventTypes;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -22,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A valid class with [ProcessManager].
 public final class ProcessClass {
+    private static final long BACKOFF_MAX_MILLIS_DEFAULT = 30_000;
     private static final List<Class<? extends Annotation>> ANNOTATIONS =
             List.of(OnInput.class, OnTimer.class, OnEvent.class);
 
@@ -46,6 +49,15 @@ public final class ProcessClass {
             throw new IllegalArgumentException(type.getName() + " has no @ProcessManager");
         }
         manager = found;
+        long first = manager.backoffMillis();
+        long longest = manager.backoffMaxMillis();
+        if (first == 0
+                ? longest != BACKOFF_MAX_MILLIS_DEFAULT
+                : first < 0 || first > longest || longest > Duration.ofDays(1).toMillis()) {
+            throw invalid(
+                    "has backoffMillis %d and backoffMaxMillis %d, expected the first from 1 up to the second, and that up to one day"
+                            .formatted(first, longest));
+        }
         events =
                 (Class<?>)
                         new TypeArguments(manager.state())
@@ -78,9 +90,11 @@ public final class ProcessClass {
                             && events.isAssignableFrom(parameters.get(0))
                             && parameters.stream()
                                     .skip(1)
-                                    .allMatch(
-                                            it -> it == String.class || it == RecordedEvent.class),
-                    "%s, expected %s, and then optionally the key as a String and a RecordedEvent"
+                                    .allMatch(it ->
+                                            it == String.class
+                                                    || it == RecordedEvent.class
+                                                    || it == Delivery.class),
+                    "%s, expected %s, and then optionally the key as a String, a RecordedEvent and a Delivery"
                             .formatted(takes, ownEvent));
             require(method, method.getReturnType() == void.class, "must return void");
             return;
@@ -136,13 +150,16 @@ public final class ProcessClass {
             }
             builder.streamPrefix(prefix);
         }
+        List.of(manager.withdrawn()).forEach(builder::withdraw);
         for (Method method : methods) {
             Class<?>[] parameters = method.getParameterTypes();
             if (method.isAnnotationPresent(OnEvent.class)) {
                 builder.onEvent(
                         parameters[0].asSubclass(own),
-                        (event, key, recorded) ->
-                                calls.call(method, arguments(parameters, event, key, recorded)));
+                        (event, key, recorded, delivery) ->
+                                calls.call(
+                                        method,
+                                        arguments(parameters, event, key, recorded, delivery)));
             } else if (method.isAnnotationPresent(OnTimer.class)) {
                 builder.onTimer(
                         parameters[1].asSubclass(own),
@@ -191,11 +208,16 @@ public final class ProcessClass {
     }
 
     private static Object[] arguments(
-            Class<?>[] parameters, Object event, String key, RecordedEvent recorded) {
+            Class<?>[] parameters,
+            Object event,
+            String key,
+            RecordedEvent recorded,
+            Delivery delivery) {
         Object[] arguments = new Object[parameters.length];
         arguments[0] = event;
         for (int i = 1; i < parameters.length; i++) {
-            arguments[i] = parameters[i] == String.class ? key : recorded;
+            Object details = parameters[i] == Delivery.class ? delivery : recorded;
+            arguments[i] = parameters[i] == String.class ? key : details;
         }
         return arguments;
     }

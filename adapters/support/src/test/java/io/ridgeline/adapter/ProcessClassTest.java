@@ -7,6 +7,7 @@ import io.ridgeline.adapter.process.OnInput;
 import io.ridgeline.adapter.process.OnTimer;
 import io.ridgeline.adapter.process.ProcessManager;
 import io.ridgeline.adapter.process.testing.ProcessManagers;
+import io.ridgeline.client.Delivery;
 import io.ridgeline.client.process.ProcessState;
 import io.ridgeline.client.testing.ProcessFixture;
 import io.ridgeline.client.typed.Changes;
@@ -105,6 +106,33 @@ class ProcessClassTest {
 
     @ProcessManager(name = "p", state = State.class, streamPrefixes = "${prefix}")
     static class Placeholder {}
+
+    @ProcessManager(
+            name = "p",
+            state = State.class,
+            streamPrefixes = "*/order-",
+            withdrawn = "Gone")
+    static class AllTenants {
+        @OnInput(keyAfter = "acme/order-")
+        Changes<Event> on(State state, Placed input) {
+            return Changes.none();
+        }
+
+        @OnEvent
+        void on(Expired event, Delivery delivery, String key) {}
+    }
+
+    @ProcessManager(name = "p", state = State.class, backoffMillis = 60_000)
+    static class LongBackoff {}
+
+    @Test
+    void aHandlerMayTakeItsDeliveryAndAPrefixMaySelectAllTenants() {
+        ProcessFixture.of(ProcessManagers.definitionOf(new AllTenants(), State.class))
+                .when(new Placed("7", 1))
+                .then();
+        assertThatThrownBy(() -> new ProcessClass(LongBackoff.class))
+                .hasMessageContaining("has backoffMillis 60000 and backoffMaxMillis 30000");
+    }
 
     @Test
     void aFixtureTestsAnAnnotatedClassWithoutAnApplication() {

@@ -1,5 +1,6 @@
 package io.ridgeline.client.process;
 
+import io.ridgeline.api.forms.ReservedNames;
 import io.ridgeline.client.Aggregate;
 import io.ridgeline.client.Aggregates;
 import io.ridgeline.client.Correlation;
@@ -9,7 +10,10 @@ import io.ridgeline.client.MissingEventsException;
 import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.RidgelineException;
+import io.ridgeline.client.Source;
+import io.ridgeline.client.TimerChange;
 import io.ridgeline.client.typed.Changes;
+import io.ridgeline.client.typed.EventMappingException;
 import io.ridgeline.client.typed.TypedEvents;
 import io.ridgeline.client.typed.TypedTimer;
 import java.util.ArrayList;
@@ -17,17 +21,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 
 /// Runs each input of an inbox as a command on its instance. Thread-safe.
 final class Decider<S extends ProcessState<S, E>, E> {
-    /// The transaction that ends an instance must have room to cancel them all.
-    private static final int TIMERS_MAX = 500;
-
     private final RidgelineClient client;
     private final ProcessDefinition<S, E> process;
     private final ProcessStreams streams;
     private final TypedEvents<E> events;
     private final InputTypes inputs;
+    private final Release release;
+    private final Supplier<OtherReleases> others;
     private final boolean allowsTrimmed;
     private final Aggregates<Instance<S, E>> instances;
 
@@ -36,6 +40,7 @@ final class Decider<S extends ProcessState<S, E>, E> {
             ProcessDefinition<S, E> process,
             TypedEvents<E> events,
             InputTypes inputs,
+            Supplier<OtherReleases> others,
             boolean allowsTrimmed,
             boolean allowsErased) {
         this.client = client;
@@ -43,11 +48,13 @@ final class Decider<S extends ProcessState<S, E>, E> {
         this.streams = new ProcessStreams(process.name());
         this.events = events;
         this.inputs = inputs;
+        this.release = Release.of(process);
+        this.others = others;
         this.allowsTrimmed = allowsTrimmed;
         Aggregates.Builder<Instance<S, E>> states =
                 client.aggregates(
                                 Instance.<S, E>before(process.initial()),
-                                (instance, event) -> instance.after(events, event))
+                                (instance, event) -> instance.after(events::decode, event))
                         .partitionKey(stream -> stream);
         instances = (allowsErased ? states.allowErased() : states).build();
     }
@@ -68,11 +75,22 @@ final class Decider<S extends ProcessState<S, E>, E> {
             if (!client.isDeleted(stream, stream)) {
                 throw e;
             }
-        } catch (DecisionException e) {
+        } catch (DecisionException | OtherReleaseException e) {
             throw e;
         } catch (RuntimeException e) {
+            if (e instanceof EventMappingException) {
+                leaveUnknownEvents(stream);
+            }
             throw withoutContent(InputReference.decode(routed), e);
         }
+    }
+
+    /// Leaves an instance alone if its state has an event that only another release knows.
+    private void leaveUnknownEvents(String stream) {
+        client.read(Source.stream(stream, stream)).stream()
+                .filter(it -> Instance.isDecided(it) && !release.events().contains(it.type()))
+                .toList()
+                .forEach(others.get()::leaveIfKnown);
     }
 
     /// The group stores the messages of a failure and of its cause with the inbox, which no erasure
@@ -135,22 +153,27 @@ final class Decider<S extends ProcessState<S, E>, E> {
             return encode(instance, place, Changes.none(), List.of());
         }
         RecordedEvent event = input.get();
-        if (!event.stream().equals(stream)) {
-            Object record = inputs.decode(event).orElseThrow(() -> unknown(event));
-            return encode(instance, place, process.decide(instance.state(), record), List.of());
-        }
-        String timer = Instance.timerOf(event).orElse("");
-        if (!instance.awaits(timer, event.version())) {
+        List<String> fired =
+                event.stream().equals(stream)
+                        ? List.of(Instance.timerOf(event).orElse(""))
+                        : List.of();
+        if (!fired.stream().allMatch(timer -> instance.awaits(timer, event.version()))) {
             return encode(instance, place, Changes.none(), List.of());
         }
-        E record = events.decode(event).orElseThrow(() -> unknown(event));
-        return encode(instance, place, process.decide(instance.state(), record), List.of(timer));
-    }
-
-    private DecisionException unknown(RecordedEvent input) {
-        return new DecisionException(
-                "%s has no decision for the type %s of its input, version %d of stream %s; another release has routed it"
-                        .formatted(process, input.type(), input.version(), input.stream()));
+        String type = event.type();
+        if (fired.isEmpty()
+                ? release.inputs().containsKey(type)
+                : release.timers().contains(type)) {
+            Object record =
+                    (fired.isEmpty() ? inputs.decode(event) : events.decode(event)).orElseThrow();
+            return encode(instance, place, process.decide(instance.state(), record), fired);
+        } else if (release.withdrawn().contains(type)) {
+            return encode(instance, place, Changes.none(), fired);
+        }
+        others.get().leaveIfTaken(event);
+        throw new DecisionException(
+                "%s has no decision for the type %s of its input, version %d of stream %s, which an earlier release has accepted. Add a decision, or ignore such inputs with withdraw(\"%2$s\") or withdrawn = \"%2$s\""
+                        .formatted(process, type, event.version(), event.stream()));
     }
 
     /// {@return the transaction of a decision} It applies the events first, so nothing is stored if
@@ -176,17 +199,20 @@ final class Decider<S extends ProcessState<S, E>, E> {
         EventsAndTimers encoded = events.encodeChanges(new Changes<>(decided.events(), timers));
         List<EventData> all = new ArrayList<>(encoded.events());
         all.add(new DecisionRecord(place, set, List.copyOf(ended), state.hasEnded()).encode());
-        return new EventsAndTimers(all, encoded.timers());
+        return new EventsAndTimers(all, encoded.timers().stream().map(this::tagged).toList());
+    }
+
+    /// By this tag, the nodes keep the event of a timer from readers that have not asked for it.
+    private TimerChange tagged(TimerChange timer) {
+        return timer.isCancellation()
+                ? timer
+                : timer.withTag(ReservedNames.PROCESS_TIMER_TAG, process.name());
     }
 
     private void requireRoom(Instance<S, E> instance, List<String> set, SortedSet<String> ended) {
         SortedSet<String> pending = new TreeSet<>(instance.timers().keySet());
         pending.removeAll(ended);
         pending.addAll(set);
-        if (pending.size() > TIMERS_MAX) {
-            throw new DecisionException(
-                    "an instance of %s would have %d pending timers, expected at most %d"
-                            .formatted(process, pending.size(), TIMERS_MAX));
-        }
+        process.requireRoom(pending.size());
     }
 }

@@ -4,6 +4,7 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import io.ridgeline.api.forms.ReservedNames;
 import io.ridgeline.client.Correlation;
 import io.ridgeline.client.EventData;
 import io.ridgeline.client.RecordedEvent;
@@ -17,7 +18,7 @@ import java.util.List;
 /// @param timersEnded those that it has cancelled, or whose event was its input
 record DecisionRecord(
         long input, List<String> timersSet, List<String> timersEnded, boolean hasEnded) {
-    static final String TYPE = "ProcessInputDecided";
+    static final String TYPE = ReservedNames.PROCESS_DECIDED_TYPE;
 
     static DecisionRecord decode(RecordedEvent stored) {
         JsonObject json = JsonParser.parseString(stored.dataText()).getAsJsonObject();

@@ -30,16 +30,16 @@ record InputReference(String stream, String partitionKey, long version, UUID id)
                 UUID.fromString(json.get("id").getAsString()));
     }
 
-    /// {@return the event for an inbox} Its id follows from the input, so that routing it again
-    /// appends nothing. Stored ids depend on this derivation.
-    EventData encode(String inbox) {
+    /// {@return the event for a stream, such as an inbox} Its id follows from the input, so that
+    /// routing it again appends nothing. Stored ids depend on this derivation.
+    EventData encode(String type, String target) {
         JsonObject json = new JsonObject();
         json.addProperty("stream", stream);
         json.addProperty("partitionKey", partitionKey);
         json.addProperty("version", version);
         json.addProperty("id", id.toString());
-        String identity = inbox + "\n" + partitionKey + "\n" + id;
-        return EventData.json(TYPE, json.toString())
+        String identity = target + "\n" + partitionKey + "\n" + id;
+        return EventData.json(type, json.toString())
                 .withId(UUID.nameUUIDFromBytes(identity.getBytes(StandardCharsets.UTF_8)));
     }
 

@@ -7,6 +7,8 @@ import io.ridgeline.client.typed.TypedEvents;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /// Reads the inputs that a process takes from other streams. They can belong to several sealed
 /// interfaces, each with its own upcasters.
@@ -22,6 +24,13 @@ final class InputTypes {
                 EventTypes.of(input.type()).names().forEach(type -> byType.put(type, taken));
             }
         }
+    }
+
+    /// {@return the types of the sealed interfaces to which the inputs belong}
+    Set<String> knownTypes() {
+        return byType.values().stream()
+                .flatMap(it -> it.family.types().names().stream())
+                .collect(Collectors.toSet());
     }
 
     /// {@return the record of an event; empty if its type is not among the inputs}

@@ -2,10 +2,10 @@ package io.ridgeline.client.process;
 
 import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.internal.MetadataFields;
-import io.ridgeline.client.typed.TypedEvents;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 
 /// The state of an instance, together with the facts from its [DecisionRecord]s.
 ///
@@ -24,17 +24,18 @@ record Instance<S extends ProcessState<S, E>, E>(
         return MetadataFields.read(event.metadata()).map(members -> members.get(TIMER_NAME));
     }
 
-    /// {@return the record of an event in an instance's stream, if a decision has returned it} The
-    /// event of a timer is left out, since earlier inputs may still wait in the inbox.
-    static <E> Optional<E> decidedEvent(TypedEvents<E> events, RecordedEvent event) {
-        return event.type().equals(DecisionRecord.TYPE) || timerOf(event).isPresent()
-                ? Optional.empty()
-                : events.decode(event);
+    /// {@return whether a decision has returned an event of an instance's stream} The event of a
+    /// timer is left out, since earlier inputs may still wait in the inbox.
+    static boolean isDecided(RecordedEvent event) {
+        return !event.type().equals(DecisionRecord.TYPE) && timerOf(event).isEmpty();
     }
 
-    Instance<S, E> after(TypedEvents<E> events, RecordedEvent event) {
+    /// @param decode returns the record of an event that a decision has returned
+    Instance<S, E> after(Function<RecordedEvent, Optional<E>> decode, RecordedEvent event) {
         if (!event.type().equals(DecisionRecord.TYPE)) {
-            return decidedEvent(events, event)
+            return Optional.of(event)
+                    .filter(Instance::isDecided)
+                    .flatMap(decode)
                     .map(it -> new Instance<S, E>(state.apply(it), lastInput, timers, hasEnded))
                     .orElse(this);
         }

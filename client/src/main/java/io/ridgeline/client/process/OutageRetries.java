@@ -26,10 +26,7 @@ final class OutageRetries {
                 step.run();
                 return;
             } catch (RidgelineException e) {
-                boolean isOutage =
-                        ErrorKinds.isTemporary(e.code().name())
-                                || e.code() == ErrorCode.STORAGE_FULL;
-                if (!isOutage || stopped.await(PAUSE_MILLIS, TimeUnit.MILLISECONDS)) {
+                if (!isOutage(e) || stopped.await(PAUSE_MILLIS, TimeUnit.MILLISECONDS)) {
                     throw e;
                 } else if (isFirst) {
                     LOG.log(
@@ -38,6 +35,11 @@ final class OutageRetries {
                 }
             }
         }
+    }
+
+    static boolean isOutage(RidgelineException failure) {
+        return ErrorKinds.isTemporary(failure.code().name())
+                || failure.code() == ErrorCode.STORAGE_FULL;
     }
 
     /// Lets each step fail at its next error.

@@ -34,12 +34,17 @@ import org.jspecify.annotations.Nullable;
 public final class ProcessDefinition<S extends ProcessState<S, E>, E> {
     private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9-]{0,39}");
 
+    /// The transaction that ends an instance must have room to cancel them all.
+    private static final int TIMERS_MAX = 500;
+
     private final String name;
     private final Class<E> events;
     private final S initial;
     private final List<String> streamPrefixes;
     private final List<Input<S, E>> inputs;
-    private final List<ProcessHandler<E>> handlers;
+    private final List<ProcessHandler.WithDelivery<E>> handlers;
+    private final List<String> handledTypes;
+    private final List<String> withdrawn;
 
     /// Finds the instance of an input.
     interface KeyFunction {
@@ -50,8 +55,12 @@ public final class ProcessDefinition<S extends ProcessState<S, E>, E> {
     }
 
     /// @param keyOf null for the event of a timer
+    /// @param keyAfter empty unless the key is in the name of the stream
     record Input<T, F>(
-            Class<?> type, @Nullable KeyFunction keyOf, BiFunction<T, Object, Changes<F>> decide) {}
+            Class<?> type,
+            @Nullable KeyFunction keyOf,
+            String keyAfter,
+            BiFunction<T, Object, Changes<F>> decide) {}
 
     private ProcessDefinition(Builder<S, E> builder) {
         name = builder.name;
@@ -60,6 +69,8 @@ public final class ProcessDefinition<S extends ProcessState<S, E>, E> {
         streamPrefixes = List.copyOf(builder.streamPrefixes);
         inputs = List.copyOf(builder.inputs);
         handlers = List.copyOf(builder.handlers);
+        handledTypes = List.copyOf(builder.handledTypes);
+        withdrawn = List.copyOf(builder.withdrawn);
     }
 
     /// {@return a builder for the definition of a process}
@@ -117,11 +128,28 @@ public final class ProcessDefinition<S extends ProcessState<S, E>, E> {
         return changes;
     }
 
+    /// {@return whether the process takes a record as the event of a timer}
+    public boolean isTimer(Object input) {
+        return inputFor(input.getClass()).filter(it -> it.keyOf() == null).isPresent();
+    }
+
+    /// Checks that an instance may have a number of pending timers.
+    ///
+    /// @throws IllegalStateException if they are too many
+    public void requireRoom(int pendingTimers) {
+        if (pendingTimers > TIMERS_MAX) {
+            throw new DecisionException(
+                    "an instance of %s would have %d pending timers, expected at most %d"
+                            .formatted(this, pendingTimers, TIMERS_MAX));
+        }
+    }
+
     Optional<Input<S, E>> inputFor(Class<?> record) {
         return inputs.stream().filter(input -> input.type().isAssignableFrom(record)).findFirst();
     }
 
-    Class<E> events() {
+    /// {@return the sealed interface of its own events}
+    public Class<E> events() {
         return events;
     }
 
@@ -133,8 +161,16 @@ public final class ProcessDefinition<S extends ProcessState<S, E>, E> {
         return inputs;
     }
 
-    List<ProcessHandler<E>> handlers() {
+    List<ProcessHandler.WithDelivery<E>> handlers() {
         return handlers;
+    }
+
+    List<String> handledTypes() {
+        return handledTypes;
+    }
+
+    List<String> withdrawn() {
+        return withdrawn;
     }
 
     @Override
@@ -154,7 +190,9 @@ public final class ProcessDefinition<S extends ProcessState<S, E>, E> {
         private final S initial;
         private final List<String> streamPrefixes = new ArrayList<>();
         private final List<Input<S, E>> inputs = new ArrayList<>();
-        private final List<ProcessHandler<E>> handlers = new ArrayList<>();
+        private final List<ProcessHandler.WithDelivery<E>> handlers = new ArrayList<>();
+        private final List<String> handledTypes = new ArrayList<>();
+        private final List<String> withdrawn = new ArrayList<>();
 
         private Builder(String name, Class<E> events, S initial) {
             this.name = name;
@@ -163,8 +201,8 @@ public final class ProcessDefinition<S extends ProcessState<S, E>, E> {
         }
 
         /// Takes inputs from the streams with this prefix. With several prefixes, a stream must
-        /// match one of them. By default, inputs come from all streams. The prefixes cannot change
-        /// once the process has run.
+        /// match one of them. By default, inputs come from all streams. With `*/box-`, they come
+        /// from the boxes of all tenants. A later release may add and remove prefixes.
         ///
         /// @throws IllegalArgumentException if the prefix is empty
         public Builder<S, E> streamPrefix(String prefix) {
@@ -177,7 +215,8 @@ public final class ProcessDefinition<S extends ProcessState<S, E>, E> {
         }
 
         /// Adds a decision for a type of input, which is an event of another stream. The first
-        /// input with a key starts the instance for that key.
+        /// input with a key starts the instance for that key. One of the process's own events can
+        /// be the input of another instance, but never of the one that has decided on it.
         ///
         /// @param <I> a record of a sealed interface, or a sealed interface for all of its records
         /// @param keyOf returns the key of the instance, or null to pass over the event. Keys
@@ -193,6 +232,7 @@ public final class ProcessDefinition<S extends ProcessState<S, E>, E> {
             return add(
                     type,
                     (input, recorded) -> keyOf.apply(type.cast(input.get()), recorded),
+                    "",
                     decide);
         }
 
@@ -203,8 +243,8 @@ public final class ProcessDefinition<S extends ProcessState<S, E>, E> {
         ///
         /// @param <I> a record of a sealed interface, or a sealed interface for all of its records
         /// @param keyAfter the prefix that precedes the key. With `order-` or `order-*`, the stream
-        ///   `order-7` has the key `7`. Events of other streams are passed over. It does not
-        ///   replace [#streamPrefix]
+        ///   `order-7` has the key `7`. With `*/box-`, the stream `acme/box-1` has the key
+        ///   `acme/1`. Events of other streams are passed over. It does not replace [#streamPrefix]
         /// @throws IllegalArgumentException if the class is neither a sealed interface nor a record
         ///   of one, or already has a decision
         public <I> Builder<S, E> onInputByStream(
@@ -212,11 +252,19 @@ public final class ProcessDefinition<S extends ProcessState<S, E>, E> {
             String beginning = Prefixes.beginningOf(keyAfter);
             return add(
                     type,
-                    (input, recorded) ->
-                            recorded.stream().startsWith(beginning)
-                                    ? recorded.stream().substring(beginning.length())
-                                    : null,
+                    (input, recorded) -> keyAfter(beginning, recorded.stream()),
+                    Prefixes.of(beginning),
                     decide);
+        }
+
+        /// The key keeps the tenant, since tenants may use the same ids.
+        private static @Nullable String keyAfter(String beginning, String stream) {
+            int end = Prefixes.indexAfter(beginning, stream);
+            if (end < 0) {
+                return null;
+            }
+            int tenantEnd = Prefixes.hasAnyTenant(beginning) ? stream.indexOf('/') + 1 : 0;
+            return stream.substring(0, tenantEnd) + stream.substring(end);
         }
 
         /// Adds a decision for the events of the instance's own timers. Such an event is ignored if
@@ -226,11 +274,14 @@ public final class ProcessDefinition<S extends ProcessState<S, E>, E> {
         /// @throws IllegalArgumentException if the class already has a decision
         public <T extends E> Builder<S, E> onTimer(
                 Class<T> type, BiFunction<S, T, Changes<E>> decide) {
-            return add(type, null, decide);
+            return add(type, null, "", decide);
         }
 
         private <I> Builder<S, E> add(
-                Class<I> type, @Nullable KeyFunction keyOf, BiFunction<S, I, Changes<E>> decide) {
+                Class<I> type,
+                @Nullable KeyFunction keyOf,
+                String keyAfter,
+                BiFunction<S, I, Changes<E>> decide) {
             if (!EventTypes.hasFamily(type)) {
                 throw new IllegalArgumentException(
                         "process %s takes %s, expected a sealed interface or a record of one"
@@ -252,7 +303,10 @@ public final class ProcessDefinition<S extends ProcessState<S, E>, E> {
             }
             inputs.add(
                     new Input<>(
-                            type, keyOf, (state, input) -> decide.apply(state, type.cast(input))));
+                            type,
+                            keyOf,
+                            keyAfter,
+                            (state, input) -> decide.apply(state, type.cast(input))));
             return this;
         }
 
@@ -262,23 +316,83 @@ public final class ProcessDefinition<S extends ProcessState<S, E>, E> {
         ///
         /// @param <T> a record or a sealed interface among the process's events
         public <T extends E> Builder<S, E> onEvent(Class<T> type, ProcessHandler<T> handler) {
-            handlers.add((event, key, recorded) -> {
+            return onEvent(
+                    type,
+                    (event, key, recorded, delivery) -> handler.onEvent(event, key, recorded));
+        }
+
+        /// Adds a handler that also gets the number of its attempt. See [#onEvent(Class,
+        /// ProcessHandler)].
+        ///
+        /// @param <T> a record or a sealed interface among the process's events
+        public <T extends E> Builder<S, E> onEvent(
+                Class<T> type, ProcessHandler.WithDelivery<T> handler) {
+            handledTypes.addAll(EventTypes.of(type).names());
+            handlers.add((event, key, recorded, delivery) -> {
                 if (type.isInstance(event)) {
-                    handler.onEvent(type.cast(event), key, recorded);
+                    handler.onEvent(type.cast(event), key, recorded, delivery);
                 }
             });
             return this;
         }
 
+        /// Gives up a type of input or timer that another release takes: this release neither waits
+        /// for that one, nor hands over to it. It also ignores such events if they are routed
+        /// already, and such timers when they fire. Use it to undo a release for good.
+        ///
+        /// @param type the stored type, which is by default the simple name of the record
+        public Builder<S, E> withdraw(String type) {
+            withdrawn.add(type);
+            return this;
+        }
+
         /// {@return the definition}
         ///
-        /// @throws IllegalArgumentException without an [input][#onInput]
+        /// @throws IllegalArgumentException without an [input][#onInput], if it takes a type that
+        ///   is withdrawn, or if it could mistake a record for one of the same type in another
+        ///   input's sealed interface
         public ProcessDefinition<S, E> build() {
             if (inputs.stream().allMatch(input -> input.keyOf() == null)) {
                 throw new IllegalArgumentException(
                         "process " + name + " has no input; add one with onInput or @OnInput");
             }
+            for (Input<S, E> input : inputs) {
+                EventTypes<?> taken = EventTypes.of(input.type());
+                for (String type : taken.names()) {
+                    if (withdrawn.contains(type)) {
+                        throw new IllegalArgumentException(
+                                "process %s both takes and withdraws the type %s; remove one of them"
+                                        .formatted(name, type));
+                    }
+                    requireNoTwin(input, type, taken.recordOf(type).orElseThrow());
+                }
+            }
             return new ProcessDefinition<>(this);
+        }
+
+        /// A stored event has only its type, and its stream, to say which record it is.
+        private void requireNoTwin(Input<S, E> input, String type, Class<?> record) {
+            for (Input<S, E> other : inputs) {
+                if (input.keyOf() == null || other.keyOf() == null || areApart(input, other)) {
+                    continue;
+                }
+                Class<?> family = EventTypes.familyOf(other.type(), declared -> false);
+                Class<?> twin = EventTypes.of(family).recordOf(type).orElse(record);
+                // The process's own events are known by their streams.
+                if (twin != record && !events.isAssignableFrom(twin)) {
+                    throw new IllegalArgumentException(
+                            "process %s takes %s, and would also decide on each %s as one, since both have the type %s. Give one of them another with @EventType, or select the input by its stream, with onInputByStream or keyAfter"
+                                    .formatted(name, record.getName(), twin.getName(), type));
+                }
+            }
+        }
+
+        /// {@return whether an input is limited to streams in which the other is not expected}
+        private boolean areApart(Input<S, E> input, Input<S, E> other) {
+            String own = Prefixes.withoutStar(input.keyAfter());
+            String others = Prefixes.withoutStar(other.keyAfter());
+            return !own.isEmpty()
+                    && (others.isEmpty() || !(own.startsWith(others) || others.startsWith(own)));
         }
     }
 }

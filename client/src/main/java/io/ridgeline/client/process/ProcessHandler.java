@@ -1,5 +1,6 @@
 package io.ridgeline.client.process;
 
+import io.ridgeline.client.Delivery;
 import io.ridgeline.client.RecordedEvent;
 
 /// Acts on an event of a process: sends a command, or calls a service. It may block, and must be
@@ -16,4 +17,16 @@ public interface ProcessHandler<E> {
     /// @throws Exception to have the event retried. Once the attempts are used up, the later events
     ///   of the instance wait until an operator retries or skips it
     void onEvent(E event, String key, RecordedEvent recorded) throws Exception;
+
+    /// A handler that also gets the [Delivery], with the number of the attempt.
+    ///
+    /// @param <E> the record or sealed interface that it handles
+    @FunctionalInterface
+    interface WithDelivery<E> {
+        /// Handles an event, like [ProcessHandler#onEvent].
+        ///
+        /// @throws Exception to have the event retried
+        void onEvent(E event, String key, RecordedEvent recorded, Delivery delivery)
+                throws Exception;
+    }
 }

@@ -1,21 +1,18 @@
 package io.ridgeline.client.process;
 
-import io.ridgeline.client.Correlation;
+import io.ridgeline.api.forms.ProcessNames;
 import io.ridgeline.client.Group;
-import io.ridgeline.client.GroupMember;
 import io.ridgeline.client.GroupStart;
-import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.typed.TypedClient;
 import io.ridgeline.client.typed.TypedEvents;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.time.Duration;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Runs a [ProcessDefinition] as a member of three consumer groups. Start one in as many instances
-/// of the application as you like. Thread-safe.
+/// of the application as you like, also of different releases. Thread-safe.
 ///
 /// ```java
 /// ProcessRunner<Checkout, CheckoutEvent> checkouts = ProcessRunner.builder(client, checkout).build().start();
@@ -36,38 +33,45 @@ public final class ProcessRunner<S extends ProcessState<S, E>, E> implements Aut
     /// streams [ignore][io.ridgeline.client.typed.EventTypes#ignoring] it.
     public static final String DECIDED_TYPE = DecisionRecord.TYPE;
 
-    /// Bounds the router's appends in flight.
-    private static final int ROUTED_EVENTS_MAX = 256;
-
-    private final RidgelineClient client;
     private final ProcessDefinition<S, E> process;
-    private final ProcessStreams streams;
-    private final GroupStart from;
-    private final int concurrency;
-    private final int attempts;
-    private final TypedEvents<E> events;
+    private final Registration registration;
+    private final GroupOptions options;
     private final Router router;
     private final Decider<S, E> decider;
-    private final List<GroupMember> members = new ArrayList<>();
-    private @Nullable OutageRetries retries;
+    private final Handlers<E> handlers;
+    private @Nullable RunningProcess running;
 
     private ProcessRunner(Builder<S, E> builder) {
-        client = builder.client;
+        RidgelineClient client = builder.client;
         process = builder.process;
-        streams = new ProcessStreams(process.name());
-        from = builder.from;
-        concurrency = builder.concurrency;
-        attempts = builder.attempts;
+        UnaryOperator<Group> backoff = builder.backoff;
+        options =
+                new GroupOptions(
+                        builder.concurrency,
+                        builder.attempts,
+                        builder.isEndless
+                                ? group -> backoff.apply(group).retryWithoutEnd()
+                                : backoff);
         TypedClient typed = builder.typed == null ? TypedClient.of(client) : builder.typed;
-        events = typed.events(process.events());
+        TypedEvents<E> events = typed.events(process.events());
         InputTypes inputs = new InputTypes(typed, process);
-        router = new Router(client, process, inputs);
+        Release release = Release.of(process);
+        ProcessStreams streams = new ProcessStreams(process.name());
+        ProcessGroups groups = new ProcessGroups(client, process.name());
+        ReleaseLog log = new ReleaseLog(client, streams);
+        Supplier<OtherReleases> others = () -> new OtherReleases(release, log.read(), groups);
+        ResumePoints history = new ResumePoints(client, streams, groups);
+        registration =
+                new Registration(client, release, inputs.knownTypes(), builder.from, log, history);
+        router = new Router(client, release, inputs);
+        handlers = new Handlers<>(process, events, release, others);
         decider =
                 new Decider<>(
                         client,
                         process,
                         events,
                         inputs,
+                        others,
                         builder.allowsTrimmed,
                         builder.allowsErased);
     }
@@ -81,87 +85,31 @@ public final class ProcessRunner<S extends ProcessState<S, E>, E> implements Aut
         return new Builder<>(client, process);
     }
 
-    /// Starts the process: joins its consumer groups, and creates them if the process is new.
-    /// Blocks for the first attempt to join each group; see [Group#start]. It does nothing if the
-    /// runner is running, and can be called again after [#close].
+    /// Starts the process: registers the inputs of this release, and joins the consumer groups. The
+    /// process gets all inputs that are appended after it returns. Blocks, unless the cluster is
+    /// down: the runner then keeps trying. It does nothing if the runner is running, and can be
+    /// called again after [#close].
     ///
     /// @return this runner
-    /// @throws io.ridgeline.client.RidgelineException if a group refuses the runner, as after a
-    ///   change of the stream prefixes. The runner has then left the other groups again
+    /// @throws io.ridgeline.client.RidgelineException if the cluster refuses the runner, which has
+    ///   then left its groups again
+    /// @throws IllegalStateException if the record of an input seems to be renamed since the last
+    ///   release
     public synchronized ProcessRunner<S, E> start() {
-        if (retries != null) {
+        if (running != null) {
             return this;
         }
-        OutageRetries patiently = new OutageRetries(process.toString());
-        retries = patiently;
-        AtomicBoolean areGroupsKnown = new AtomicBoolean();
+        registration.log().clear();
+        RunningProcess started =
+                new RunningProcess(registration, options, router, decider, handlers);
+        running = started;
         try {
-            members.add(handlersGroup().start(this::handle));
-            members.add(
-                    decisionsGroup().start(routed -> patiently.run(() -> decider.decide(routed))));
-            members.add(
-                    routerGroup()
-                            .startBatches((batch, delivery) ->
-                                    patiently.run(() -> route(batch, areGroupsKnown))));
+            started.start();
         } catch (RuntimeException e) {
             close();
             throw e;
         }
         return this;
-    }
-
-    /// After a start without a cluster, the members create their groups in any order. One that
-    /// begins at the end would miss what was routed before.
-    private void route(List<RecordedEvent> batch, AtomicBoolean areGroupsKnown) {
-        if (!areGroupsKnown.get()) {
-            handlersGroup().create();
-            decisionsGroup().create();
-            areGroupsKnown.set(true);
-        }
-        router.route(batch);
-    }
-
-    private void handle(RecordedEvent recorded) throws Exception {
-        Optional<E> event = Instance.decidedEvent(events, recorded);
-        if (event.isEmpty()) {
-            return;
-        }
-        Correlation.Scope scope = Correlation.causedBy(recorded);
-        try {
-            for (ProcessHandler<E> handler : process.handlers()) {
-                handler.onEvent(event.get(), streams.keyOf(recorded.stream()), recorded);
-            }
-        } finally {
-            scope.close();
-        }
-    }
-
-    /// It selects no types, since a filter never changes, and a later release may add an input.
-    private Group routerGroup() {
-        Group group = group("router").exclusive().batchEvents(ROUTED_EVENTS_MAX);
-        if (!process.streamPrefixes().isEmpty()) {
-            process.streamPrefixes().stream().sorted().distinct().forEach(group::streamPrefix);
-            group.streamPrefix(streams.eventsPrefix());
-        }
-        return group;
-    }
-
-    private Group decisionsGroup() {
-        return sharedGroup("decisions", streams.inboxPrefix());
-    }
-
-    /// It exists even without handlers, so that the first one does not get the old events.
-    private Group handlersGroup() {
-        return sharedGroup("handlers", streams.eventsPrefix());
-    }
-
-    private Group sharedGroup(String job, String prefix) {
-        return group(job).shared().streamPrefix(prefix).concurrency(concurrency);
-    }
-
-    private Group group(String job) {
-        Group group = client.group(process.name() + "." + job).from(from);
-        return attempts == 0 ? group : group.attempts(attempts);
     }
 
     /// {@return the state of an instance after the inputs that it has decided on so far} For an
@@ -170,7 +118,7 @@ public final class ProcessRunner<S extends ProcessState<S, E>, E> implements Aut
     /// @throws io.ridgeline.client.MissingEventsException if its stream is trimmed, deleted or
     ///   partly erased
     public S load(String key) {
-        return decider.load(ProcessStreams.usable(key));
+        return decider.load(ProcessNames.usable(key));
     }
 
     /// {@return the name of the process}
@@ -182,12 +130,9 @@ public final class ProcessRunner<S extends ProcessState<S, E>, E> implements Aut
     /// is closed.
     @Override
     public synchronized void close() {
-        if (retries != null) {
-            retries.stop();
-            retries = null;
-        }
-        while (!members.isEmpty()) {
-            members.remove(members.size() - 1).close();
+        if (running != null) {
+            running.close();
+            running = null;
         }
     }
 
@@ -207,6 +152,8 @@ public final class ProcessRunner<S extends ProcessState<S, E>, E> implements Aut
         private GroupStart from = GroupStart.END;
         private int concurrency = 4;
         private int attempts;
+        private UnaryOperator<Group> backoff = group -> group;
+        private boolean isEndless;
         private boolean allowsTrimmed;
         private boolean allowsErased;
 
@@ -223,7 +170,7 @@ public final class ProcessRunner<S extends ProcessState<S, E>, E> implements Aut
         }
 
         /// Sets where a new process begins to read its inputs. The default is the end of the log,
-        /// so that old events cause no commands.
+        /// so that old events cause no commands. A process with a history continues from that.
         public Builder<S, E> from(GroupStart start) {
             from = start;
             return this;
@@ -241,9 +188,27 @@ public final class ProcessRunner<S extends ProcessState<S, E>, E> implements Aut
         /// Sets the number of failures after which an input or an event is parked.
         ///
         /// @param count 1 to 1,000,000, or the start fails. The default of 0 keeps the groups'
-        ///   setting, which is 8 for new groups
+        ///   setting. That is 8 for inputs, and 3,000 for handlers, which last about a day
         public Builder<S, E> attempts(int count) {
             attempts = count;
+            return this;
+        }
+
+        /// Sets the pauses after the failures of a handler, which double each time. Meanwhile, the
+        /// other instances go on.
+        ///
+        /// @param first from 1 ms; by default 100 ms
+        /// @param longest from `first` to one day; by default 30 s
+        /// @throws IllegalArgumentException if one is out of range
+        public Builder<S, E> backoff(Duration first, Duration longest) {
+            Group unused = client.group(process.name()).backoff(first, longest);
+            backoff = group -> group.backoff(first, longest);
+            return this;
+        }
+
+        /// Retries a failed handler until it succeeds, whatever the [#attempts].
+        public Builder<S, E> retryWithoutEnd() {
+            isEndless = true;
             return this;
         }
 

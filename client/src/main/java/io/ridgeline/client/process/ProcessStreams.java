@@ -1,19 +1,17 @@
 package io.ridgeline.client.process;
 
-import java.nio.charset.StandardCharsets;
-import java.util.UUID;
+import io.ridgeline.api.forms.ProcessNames;
+import io.ridgeline.client.RecordedEvent;
 
-/// Names the two streams of each instance of a process. The partition key of both is the name of
-/// the stream with its events.
+/// Names the streams of a process. The partition key of an instance's two streams is the name of
+/// the one with its events. That of the other streams is [#eventsPrefix].
 record ProcessStreams(String process) {
-    private static final int KEY_BYTES_MAX = 400;
-
     String eventsPrefix() {
-        return process + "/events/";
+        return new ProcessNames(process).eventsPrefix();
     }
 
     String inboxPrefix() {
-        return process + "/inbox/";
+        return new ProcessNames(process).inboxPrefix();
     }
 
     String events(String key) {
@@ -24,22 +22,21 @@ record ProcessStreams(String process) {
         return inboxPrefix() + key;
     }
 
-    /// {@return the key of the instance that one of these streams belongs to}
-    String keyOf(String stream) {
-        return stream.substring(
-                (stream.startsWith(inboxPrefix()) ? inboxPrefix() : eventsPrefix()).length());
+    String releases() {
+        return process + "/process/releases";
     }
 
-    /// {@return a key, or a digest if it cannot be part of a stream's name} Keys come from the data
-    /// of events, and a refused one would stop the routing for all instances.
-    static String usable(String key) {
-        byte[] bytes = key.getBytes(StandardCharsets.UTF_8);
-        boolean fits =
-                bytes.length <= KEY_BYTES_MAX
-                        && key.codePoints()
-                                .map(Character::getType)
-                                .noneMatch(type ->
-                                        type == Character.CONTROL || type == Character.SURROGATE);
-        return fits ? key : "#" + UUID.nameUUIDFromBytes(bytes);
+    String handled() {
+        return process + "/process/handled";
+    }
+
+    /// {@return the key of the instance that one of its two streams belongs to}
+    String keyOf(String stream) {
+        return new ProcessNames(process).keyOf(stream).orElseThrow();
+    }
+
+    /// {@return whether a timer of an instance has appended an event}
+    boolean isTimer(RecordedEvent event) {
+        return event.stream().startsWith(eventsPrefix()) && Instance.timerOf(event).isPresent();
     }
 }

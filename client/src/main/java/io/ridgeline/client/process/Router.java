@@ -1,5 +1,6 @@
 package io.ridgeline.client.process;
 
+import io.ridgeline.api.forms.ProcessNames;
 import io.ridgeline.client.Append;
 import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.RecordedEvent;
@@ -19,22 +20,32 @@ import java.util.concurrent.CompletionException;
 /// the input. So an inbox has each input once, and in the cluster order, even if a router that was
 /// replaced goes on for a while.
 final class Router {
+    /// Bounds the appends in flight.
+    static final int BATCH_EVENTS_MAX = 256;
+
     private final RidgelineClient client;
+    private final Release release;
     private final ProcessStreams streams;
     private final InputTypes inputs;
 
-    Router(RidgelineClient client, ProcessDefinition<?, ?> process, InputTypes inputs) {
+    Router(RidgelineClient client, Release release, InputTypes inputs) {
         this.client = client;
-        this.streams = new ProcessStreams(process.name());
+        this.release = release;
+        this.streams = new ProcessStreams(release.process());
         this.inputs = inputs;
     }
 
     /// Routes events in rounds, each of which has at most one append for an inbox.
-    void route(List<RecordedEvent> events) {
+    ///
+    /// @param log as read after the delivery of the events
+    /// @throws OtherReleaseException if one is left to another release; none is routed then
+    void route(List<RecordedEvent> events, ReleaseLog.Content log) {
+        OtherReleases others =
+                new OtherReleases(release, log, new ProcessGroups(client, release.process()));
         List<List<Append>> rounds = new ArrayList<>();
         Map<String, Integer> countByKey = new HashMap<>();
         for (RecordedEvent event : events) {
-            keyOf(event)
+            keyOf(event, log, others)
                     .ifPresent(key -> {
                         int round = countByKey.merge(key, 1, Integer::sum) - 1;
                         if (round == rounds.size()) {
@@ -45,7 +56,11 @@ final class Router {
                                 .add(
                                         client.append(inbox)
                                                 .partitionKey(streams.events(key))
-                                                .event(InputReference.to(event).encode(inbox)));
+                                                .event(
+                                                        InputReference.to(event)
+                                                                .encode(
+                                                                        InputReference.TYPE,
+                                                                        inbox)));
                     });
         }
         for (List<Append> round : rounds) {
@@ -53,11 +68,20 @@ final class Router {
         }
     }
 
-    private Optional<String> keyOf(RecordedEvent event) {
-        if (event.stream().startsWith(streams.eventsPrefix())) {
-            return Instance.timerOf(event).map(timer -> streams.keyOf(event.stream()));
+    private Optional<String> keyOf(
+            RecordedEvent event, ReleaseLog.Content log, OtherReleases others) {
+        if (streams.isTimer(event)) {
+            return Optional.of(streams.keyOf(event.stream()));
+        } else if (log.predatesItsReleases(event)) {
+            return Optional.empty();
+        } else if (!release.takes(event)) {
+            others.leaveIfTaken(event);
+            return Optional.empty();
         }
-        return inputs.keyOf(event).map(ProcessStreams::usable);
+        // A decision that returns its input would otherwise get it again for ever.
+        return inputs.keyOf(event)
+                .map(ProcessNames::usable)
+                .filter(key -> !streams.events(key).equals(event.stream()));
     }
 
     private static void await(CompletableFuture<?> sent) {

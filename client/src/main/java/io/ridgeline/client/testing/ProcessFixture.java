@@ -30,6 +30,9 @@ public final class ProcessFixture<S extends ProcessState<S, E>, E> {
     /// Ends the test of a timer that sets itself again without a delay.
     private static final int FIRINGS_MAX = 100_000;
 
+    /// The default limit of a transaction, less the record that ends each decision.
+    private static final int CHANGES_MAX = 999;
+
     private final ProcessDefinition<S, E> process;
     private final S state;
     private final VirtualTimers<E> timers;
@@ -69,7 +72,7 @@ public final class ProcessFixture<S extends ProcessState<S, E>, E> {
     public ProcessFixture<S, E> given(Object... inputs) {
         Run run = new Run();
         for (Object input : inputs) {
-            run.decide(input);
+            run.receive(input);
         }
         return run.fixture();
     }
@@ -85,7 +88,7 @@ public final class ProcessFixture<S extends ProcessState<S, E>, E> {
     /// {@return the outcome of the instance's decision on an input} It has no events if the
     /// instance has ended.
     public DecisionOutcome<S, E> when(Object input) {
-        return outcomeOf(run -> run.decide(input));
+        return outcomeOf(run -> run.receive(input));
     }
 
     /// {@return the outcome of all decisions on the timers that become due within the given time}
@@ -113,6 +116,14 @@ public final class ProcessFixture<S extends ProcessState<S, E>, E> {
         private S current = state;
         private VirtualTimers<E> clock = timers;
 
+        /// On a node, the event of a timer comes only from a pending timer, and ends it.
+        void receive(Object input) {
+            if (process.isTimer(input) && !current.hasEnded()) {
+                clock = clock.firedEarly(input);
+            }
+            decide(input);
+        }
+
         void decide(Object input) {
             if (current.hasEnded()) {
                 return;
@@ -121,12 +132,20 @@ public final class ProcessFixture<S extends ProcessState<S, E>, E> {
                     process.decide(
                             current,
                             EventTypes.hasFamily(input.getClass()) ? store.readBack(input) : input);
-            for (E event : store.readBackAll(decided)) {
+            for (E event : EventTypes.of(process.events()).readBack(decided, store.json())) {
                 current = current.apply(event);
             }
+            int pendingBefore = clock.pending().size();
             events.addAll(decided.events());
             changes.addAll(decided.timers());
             clock = current.hasEnded() ? clock.cleared() : clock.changed(decided.timers());
+            process.requireRoom(clock.pending().size());
+            int timers = current.hasEnded() ? pendingBefore : decided.timers().size();
+            if (decided.events().size() + timers > CHANGES_MAX) {
+                throw new IllegalStateException(
+                        "a decision has %d events and changes %d timers, expected at most %d together"
+                                .formatted(decided.events().size(), timers, CHANGES_MAX));
+            }
         }
 
         void pass(Duration time) {

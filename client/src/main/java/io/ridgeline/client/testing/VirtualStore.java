@@ -4,7 +4,6 @@ import io.ridgeline.client.typed.Changes;
 import io.ridgeline.client.typed.EventTypes;
 import io.ridgeline.client.typed.JsonMapping;
 import io.ridgeline.client.typed.TypedClient;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Converts the events of a fixture as an append and a read do, with their checks.
@@ -28,17 +27,6 @@ record VirtualStore(@Nullable JsonMapping given) {
     /// {@return an event as readers would get it}
     <E> E readBack(E event) {
         return typesOf(event).readBack(Changes.of(event), json()).get(0);
-    }
-
-    /// {@return the events of a decision as readers would get them} It checks the timers, too.
-    <E> List<E> readBackAll(Changes<E> changes) {
-        changes.timers()
-                .forEach(timer ->
-                        timer.event()
-                                .ifPresent(event ->
-                                        this.<E>typesOf(event)
-                                                .readBack(Changes.<E>ofTimer(timer), json())));
-        return changes.events().stream().<E>map(this::readBack).toList();
     }
 
     @SuppressWarnings("unchecked") // The types get only this event.

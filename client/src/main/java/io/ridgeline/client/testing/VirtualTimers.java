@@ -12,6 +12,8 @@ import java.util.Optional;
 ///
 /// @param pending in the order in which they fire
 record VirtualTimers<E>(Instant now, List<Pending<E>> pending) {
+    private static final Instant DUE_MIN = Instant.parse("1980-01-01T00:00:00Z");
+
     record Pending<E>(Instant due, TypedTimer<? extends E> timer) {
         E event() {
             return timer.event().orElseThrow();
@@ -38,10 +40,21 @@ record VirtualTimers<E>(Instant now, List<Pending<E>> pending) {
         List<Pending<E>> all = new ArrayList<>(pending);
         for (TypedTimer<? extends E> change : changes) {
             all.removeIf(each -> each.timer().name().equals(change.name()));
-            change.dueIfSetAt(now).ifPresent(due -> all.add(new Pending<>(due, change)));
+            change.dueIfSetAt(now)
+                    .ifPresent(due -> all.add(new Pending<>(checked(due, change), change)));
         }
         all.sort(Comparator.comparing(Pending::due));
         return new VirtualTimers<>(now, all);
+    }
+
+    /// A node takes an earlier time for a mistaken unit. A test may set its clock back that far.
+    private Instant checked(Instant due, TypedTimer<?> timer) {
+        if (due.isBefore(DUE_MIN) && !due.equals(Instant.EPOCH) && !now.isBefore(DUE_MIN)) {
+            throw new IllegalArgumentException(
+                    "timer %s is due at %s, expected a time from 1980 on, or a delay"
+                            .formatted(timer.name(), due));
+        }
+        return due;
     }
 
     /// {@return the next timer, if it is due by a time}
@@ -54,6 +67,18 @@ record VirtualTimers<E>(Instant now, List<Pending<E>> pending) {
         Instant due = pending.get(0).due();
         return new VirtualTimers<>(
                 due.isAfter(now) ? due : now, pending.subList(1, pending.size()));
+    }
+
+    /// {@return the timers after the first one with this event has fired, whatever the time}
+    VirtualTimers<E> firedEarly(Object event) {
+        for (Pending<E> each : pending) {
+            if (each.event().equals(event)) {
+                return changed(List.of(TypedTimer.<E>cancel(each.timer().name())));
+            }
+        }
+        throw new AssertionError(
+                "%s is the event of a timer, but none of the pending timers %s has it; first give the input that sets it"
+                        .formatted(event, names()));
     }
 
     VirtualTimers<E> cleared() {

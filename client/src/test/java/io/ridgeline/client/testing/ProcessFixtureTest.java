@@ -10,6 +10,7 @@ import io.ridgeline.client.typed.Changes;
 import io.ridgeline.client.typed.TypedTimer;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 class ProcessFixtureTest {
@@ -23,6 +24,10 @@ class ProcessFixtureTest {
     record Billed() implements Input {}
 
     record Paid() implements Input {}
+
+    sealed interface Refund {
+        record Paid() implements Refund {}
+    }
 
     sealed interface Event {}
 
@@ -84,6 +89,42 @@ class ProcessFixtureTest {
         assertThatThrownBy(() ->
                         ProcessFixture.of(endless).given(new Billed()).whenTimePasses(ofDays(12)))
                 .hasMessageContaining("have fired 100000 times");
+    }
+
+    @Test
+    void theEventOfATimerNeedsAPendingTimerAndEndsIt() {
+        billed.when(new ReminderDue()).then(new Reminded());
+        assertThatThrownBy(() -> fresh.when(new DeadlineDue()))
+                .hasMessageContaining("none of the pending timers [] has it");
+    }
+
+    @Test
+    void anInputWithATwinInAnotherInterfaceMustBeSelectedByItsStream() {
+        Supplier<ProcessDefinition.Builder<Dunning, Event>> billing =
+                () ->
+                        ProcessDefinition.builder("dunning", Event.class, new Dunning(false))
+                                .onInputByStream(Billed.class, "bill-", (_, _) -> Changes.none());
+
+        assertThatThrownBy(
+                        billing.get()
+                                        .onInput(
+                                                Refund.Paid.class,
+                                                (_, _) -> "k",
+                                                (_, _) -> Changes.none())
+                                ::build)
+                .hasMessageContaining("both have the type Paid");
+        assertThatThrownBy(
+                        billing.get()
+                                        .onInputByStream(
+                                                Refund.Paid.class, "bill", (_, _) -> Changes.none())
+                                ::build)
+                .hasMessageContaining("both have the type Paid");
+        assertThat(
+                        billing.get()
+                                .onInputByStream(
+                                        Refund.Paid.class, "refund-", (_, _) -> Changes.none())
+                                .build())
+                .isNotNull();
     }
 
     @Test

@@ -1,7 +1,6 @@
 package io.ridgeline.it.workflows;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.ridgeline.client.Correlation;
@@ -12,7 +11,6 @@ import io.ridgeline.client.ParkedStream;
 import io.ridgeline.client.Position;
 import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RidgelineClient;
-import io.ridgeline.client.RidgelineException;
 import io.ridgeline.client.Source;
 import io.ridgeline.client.process.ProcessDefinition;
 import io.ridgeline.client.process.ProcessRunner;
@@ -38,6 +36,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The guarantees of a process, on a real node.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -301,6 +301,32 @@ class ProcessIT {
         assertThat(calls).containsExactly(first, first, "7" + new Noted("due") + ids.get(1));
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aHandlerOutlastsAFlakyServiceAndKnowsItsAttempt(boolean isEndless) {
+        List<Integer> attempts = new CopyOnWriteArrayList<>();
+        ProcessDefinition<Orders, Event> process =
+                Orders.process(_ -> {})
+                        .onEvent(
+                                Noted.class,
+                                (_, _, _, delivery) -> {
+                                    attempts.add(delivery.attempt());
+                                    if (delivery.attempt() < 12) {
+                                        throw new IllegalStateException("the service is down");
+                                    }
+                                })
+                        .build();
+        var builder =
+                ProcessRunner.builder(client, process)
+                        .backoff(Duration.ofMillis(1), Duration.ofMillis(5));
+        start(isEndless ? builder.attempts(1).retryWithoutEnd() : builder);
+
+        tell("7", "one");
+        store.awaitIdle(PATIENCE);
+
+        assertThat(attempts).isEqualTo(IntStream.rangeClosed(1, 12).boxed().toList());
+    }
+
     @Test
     void aHandlerOfALaterReleaseGetsNoOldEvents() {
         start();
@@ -452,25 +478,51 @@ class ProcessIT {
     }
 
     @Test
-    void otherPrefixesNeedANewRouter() {
-        start().close();
-        ProcessDefinition<Orders, Event> wider = Orders.process(_ -> {}).streamPrefix("x-").build();
+    void anEventOfOneInstanceIsAnInputOfAnotherButNotOfItself() {
+        start(
+                ProcessRunner.builder(
+                        client,
+                        Orders.process(_ -> {})
+                                .onInput(
+                                        Noted.class,
+                                        (_, _) -> "parent",
+                                        (_, it) -> Changes.of(new Noted("child: " + it.text())))
+                                .build()));
 
-        assertThatThrownBy(ProcessRunner.builder(client, wider).build()::start)
-                .isInstanceOf(RidgelineException.class)
-                .hasMessageContaining(ROUTER);
-        assertThat(client.groupMembers()).isEmpty();
+        tell("7", "one", "end");
 
-        long ordinal = inputs.append("x-7", List.of(new Told("7", "before"))).send().lastOrdinal();
-        inputs.append("x-7", List.of(new Told("7", "after"))).send();
-        client.groups().delete(ROUTER, false);
-        client.group(ROUTER)
-                .streamPrefix("x-")
-                .streamPrefix("orders/events/")
-                .streamPrefix("in-")
-                .from(GroupStart.afterOrdinal(ordinal))
-                .create();
-        start(ProcessRunner.builder(client, wider));
-        assertThat(notes("7")).containsExactly("after");
+        assertThat(notes("parent")).containsExactly("child: one", "child: end");
+    }
+
+    @Test
+    void eachTenantHasItsOwnInstances() {
+        ProcessDefinition<Orders, Event> process =
+                ProcessDefinition.builder("orders", Event.class, new Orders(List.of()))
+                        .streamPrefix("*/box-")
+                        .onInputByStream(
+                                Told.class,
+                                "*/box-",
+                                (_, told) -> Changes.of(new Noted(told.text())))
+                        .build();
+        start(ProcessRunner.builder(client, process));
+
+        for (String stream : List.of("acme/box-1", "bolt/box-1", "acme/bag-1", "box-1")) {
+            inputs.append(stream, List.of(new Told("", stream))).send();
+        }
+
+        assertThat(List.of("acme/1", "bolt/1", "1"))
+                .map(this::notes)
+                .containsExactly(List.of("acme/box-1"), List.of("bolt/box-1"), List.of());
+    }
+
+    @Test
+    void aProcessOfAllStreamsGetsItsTimers() {
+        start(ProcessRunner.builder(client, Orders.process(_ -> {}).streamPrefix("*").build()));
+        tell("7", "arm");
+        store.awaitIdle();
+
+        store.advance(Orders.TIMEOUT);
+
+        assertThat(notes("7")).containsExactly("arm", "due");
     }
 }

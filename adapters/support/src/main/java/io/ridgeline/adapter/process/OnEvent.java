@@ -8,8 +8,8 @@ import java.lang.annotation.Target;
 
 /// Marks a [handler][io.ridgeline.client.process.ProcessHandler] of a [ProcessManager], which sends
 /// commands or calls services, at least once. The method takes a record or a sealed interface among
-/// the process's events, and optionally the key as a `String`, and the `RecordedEvent`. It returns
-/// `void`, and may block.
+/// the process's events, and optionally the key as a `String`, the `RecordedEvent`, and the
+/// `Delivery` with the number of the attempt. It returns `void`, and may block.
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.METHOD)

@@ -35,8 +35,12 @@ public @interface ProcessManager {
     Class<? extends ProcessState<?, ?>> state();
 
     /// {@return the prefixes of the streams with its inputs; empty for all streams} They take no
-    /// placeholders, and cannot change once the process has run.
+    /// placeholders. A later release may add and remove some.
     String[] streamPrefixes() default {};
+
+    /// {@return the stored types of the inputs and timers of other releases that this one gives up}
+    /// See [io.ridgeline.client.process.ProcessDefinition.Builder#withdraw].
+    String[] withdrawn() default {};
 
     /// {@return the place of the first input, if the process is new}
     ConsumerGroup.Start start() default ConsumerGroup.Start.END;
@@ -45,8 +49,19 @@ public @interface ProcessManager {
     int concurrency() default 4;
 
     /// {@return the number of failures after which an input or an event is parked, up to 1,000,000}
-    /// 0 keeps the groups' setting, which is 8 at first.
+    /// 0 keeps the groups' setting, which is 8 for inputs, and 3,000 for handlers, which last about
+    /// a day.
     int attempts() default 0;
+
+    /// {@return whether a failed handler is retried until it succeeds, whatever the [#attempts]}
+    boolean retryWithoutEnd() default false;
+
+    /// {@return the pause after the first failure of a handler, which doubles with each further
+    /// one} 0 keeps the group's setting, which is 100 at first.
+    long backoffMillis() default 0;
+
+    /// {@return the longest pause, up to one day} It needs [#backoffMillis].
+    long backoffMaxMillis() default 30_000;
 
     /// {@return whether an input is passed over if it is trimmed between its routing and its
     /// decision} Otherwise its instance is parked.
