@@ -257,16 +257,21 @@ public final class EventTypes<E> {
     }
 
     /// {@return the events of a decision as readers would get them} It makes the checks of an
-    /// append, also for the timers, and needs no server.
+    /// append, also for the timers, with the default limits of a node, and needs no server.
     ///
     /// @throws EventMappingException if an append would refuse an event or a timer
     public List<E> readBack(Changes<? extends E> changes, JsonMapping json) {
         RecordCodec<E> codec = new RecordCodec<>(json, this);
-        changes.timers().forEach(timer -> timer.encode(codec));
-        changes.events().forEach(this::tagsOf);
-        return changes.events().stream()
-                .map(event -> codec.readUnsent(EventData.of(nameOf(event), "", codec.write(event))))
-                .toList();
+        AppendCheck check = new AppendCheck();
+        changes.timers().forEach(timer -> check.addTimer(timer.encode(codec)));
+        List<E> read = new ArrayList<>();
+        for (E event : changes.events()) {
+            List<Tag> tags = tagsOf(event);
+            byte[] data = codec.write(event);
+            check.addEvent(nameOf(event), tags, data.length);
+            read.add(codec.readUnsent(EventData.of(nameOf(event), "", data)));
+        }
+        return List.copyOf(read);
     }
 
     RecordType typeOf(E event) {
