@@ -31,6 +31,7 @@ import io.ridgeline.cli.load.ExportCommand;
 import io.ridgeline.cli.load.ImportCommand;
 import io.ridgeline.cli.output.Style;
 import io.ridgeline.cli.output.Terminal;
+import io.ridgeline.cli.process.ProcessCommand;
 import io.ridgeline.cli.retention.RetentionCommand;
 import io.ridgeline.cli.timer.TimerCommand;
 import java.util.List;
@@ -65,6 +66,7 @@ public final class Ridgeline implements Runnable, Supplier<Terminal> {
                     SubscribeCommand.class,
                     GroupCommand.class,
                     ProjectionCommand.class,
+                    ProcessCommand.class,
                     TimerCommand.class,
                     TrimCommand.class,
                     EraseCommand.class,

@@ -66,6 +66,8 @@ class IrreversibleCommandsTest {
                     "layout",
                     "partition list",
                     "partition verify",
+                    "process list",
+                    "process show",
                     "projection await-erasures",
                     "projection list",
                     "providers",
@@ -132,6 +134,7 @@ class IrreversibleCommandsTest {
             List.of(
                     "group resume",
                     "group retry",
+                    "process retry",
                     "retention resume",
                     "schema resume",
                     "timer resume");

@@ -131,6 +131,7 @@ public final class JsonFields {
             case null -> json.writeNull();
             case Number _, Boolean _ -> json.writeObject(value);
             case JsonFields object -> object.write(json);
+            case EventJson event -> event.write(json);
             case Map<?, ?> map -> of(map).write(json);
             case Message message -> of(message).write(json);
             case List<?> list -> {

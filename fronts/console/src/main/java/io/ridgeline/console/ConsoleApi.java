@@ -77,6 +77,9 @@ final class ConsoleApi {
                 case "subscribers" -> call.start(queries, ClusterQueries::subscribers);
                 case "groups" -> call.start(queries, GroupQueries::groups);
                 case "group" -> call.start(queries, GroupQueries::group);
+                case "processes" -> call.start(queries, ProcessQueries::processes);
+                case "process" -> call.start(queries, ProcessQueries::process);
+                case "instance" -> call.start(reads, ProcessQueries::instance);
                 case "timers" -> call.start(queries, TimerQueries::timers);
                 case "audit" -> call.start(queries, ClusterQueries::audit);
                 case "streams" -> call.start(reads, EventQueries::streams);

@@ -9,6 +9,7 @@ import io.ridgeline.admin.OperationException;
 import io.ridgeline.admin.OperationResult;
 import io.ridgeline.admin.ParkedChange;
 import io.ridgeline.admin.PartitionNumbers;
+import io.ridgeline.admin.ProcessRetry;
 import io.ridgeline.admin.QuorumChange;
 import io.ridgeline.admin.Recovery;
 import io.ridgeline.admin.Rejoin;
@@ -85,6 +86,7 @@ final class OperationRequest {
             case "group-reset" ->
                     report(GroupReset.plan(context, group(), parameters.groupStart()).run(context));
             case "group-delete" -> report(GroupDeletion.plan(context, group()).run(context));
+            case "process-retry" -> retryProcess(parameters.text("key"));
             case "timer-cancel" -> endTimer(false);
             case "timer-fire" -> endTimer(true);
             case "timer-resume" -> report(TimerResumption.run(context));
@@ -102,6 +104,11 @@ final class OperationRequest {
                 .put("steps", steps)
                 .put("problems", problems)
                 .put("token", token);
+    }
+
+    private void retryProcess(String key) {
+        List<String> keys = key.isEmpty() ? List.of() : List.of(key);
+        report(ProcessRetry.run(client, dryRun, parameters.required("process"), keys));
     }
 
     private void report(OperationResult result) {

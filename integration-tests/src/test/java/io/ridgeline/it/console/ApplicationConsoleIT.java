@@ -22,7 +22,13 @@ import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.SchemaDefinition;
 import io.ridgeline.client.Source;
 import io.ridgeline.client.TimerChange;
+import io.ridgeline.client.process.ProcessDefinition;
+import io.ridgeline.client.process.ProcessRunner;
+import io.ridgeline.client.process.ProcessState;
 import io.ridgeline.client.projection.ReadModel;
+import io.ridgeline.client.typed.Changes;
+import io.ridgeline.client.typed.TypedClient;
+import io.ridgeline.client.typed.TypedTimer;
 import io.ridgeline.it.process.Browser;
 import io.ridgeline.it.process.Cli;
 import io.ridgeline.it.process.Node;
@@ -34,6 +40,7 @@ import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
@@ -123,6 +130,82 @@ class ApplicationConsoleIT {
     private static void fill(Browser browser, String name, String value) {
         browser.evaluate("document.getElementsByName(arguments[0])[0].value = ''", name);
         browser.type("[name=%s]".formatted(name), value);
+    }
+
+    sealed interface Input {}
+
+    record Ordered(String text) implements Input {}
+
+    sealed interface Step {}
+
+    record Noted(String text) implements Step {}
+
+    record Due() implements Step {}
+
+    record Checkout(boolean hasEnded) implements ProcessState<Checkout, Step> {
+        @Override
+        public Checkout apply(Step step) {
+            return this;
+        }
+    }
+
+    private static ProcessRunner<Checkout, Step> startCheckout(String name, AtomicBoolean isDown) {
+        TypedTimer<Step> timer = TypedTimer.after("payment", Duration.ofDays(9), new Due());
+        ProcessDefinition<Checkout, Step> process =
+                ProcessDefinition.builder(name, Step.class, new Checkout(false))
+                        .streamPrefix("shop-sale-")
+                        .onInputByStream(
+                                Ordered.class,
+                                "shop-sale-",
+                                (_, it) -> Changes.of(new Noted(it.text()), timer))
+                        .onTimer(Due.class, (_, _) -> Changes.none())
+                        .onEvent(
+                                Noted.class,
+                                (_, _, _) -> {
+                                    if (isDown.get()) {
+                                        throw new IllegalStateException("down " + MARKUP);
+                                    }
+                                })
+                        .build();
+        return ProcessRunner.builder(client, process).attempts(1).build().start();
+    }
+
+    @Test
+    void anInstanceOfAProcessIsShownWithinTheUsersStreamsAndOnlyOperatorsRetryIt() {
+        AtomicBoolean isDown = new AtomicBoolean(true);
+        try (var _ = startCheckout("shop-checkout", isDown);
+                var _ = startCheckout("secret", new AtomicBoolean())) {
+            TypedClient.of(client)
+                    .events(Input.class)
+                    .append("shop-sale-7", List.of(new Ordered(MARKUP)))
+                    .send();
+
+            Browser browser = open(reader, "processes");
+            browser.awaitText(ROWS, "shop-checkout");
+            assertThat(browser.texts(ROWS)).hasSize(1);
+            browser.press(ROWS + " a");
+            browser.awaitText("#failures", "handler", "down " + MARKUP);
+            browser.press("#failures tbody a");
+            browser.awaitText("#events", "Noted", MARKUP);
+            browser.awaitText("#timers", "payment", "Due");
+            browser.awaitText("#failures", "down " + MARKUP);
+            assertThat(browser.texts("[name=process-retry]")).isEmpty();
+            open(reader, "processes?process=secret&key=7")
+                    .awaitText("[role=alert]", "no process 'secret'");
+
+            isDown.set(false);
+            open(admin, "processes?process=shop-checkout&key=7").awaitText("#failures", "handler");
+            browser.screenshot("process");
+            browser.press("[name=process-retry]");
+            browser.awaitText("#failures", "retries 1 failure", "Nothing is parked");
+        } finally {
+            // Other tests count the groups and the timers.
+            for (String name : List.of("shop-checkout", "secret")) {
+                Stream.of(".router", ".decisions", ".handlers")
+                        .forEach(it -> client.groups().delete(name + it, false));
+                client.timers().pending(name + "/events/7").forEach(client.timers()::cancel);
+            }
+        }
     }
 
     private static ConditionFactory patiently() {

@@ -355,7 +355,14 @@ class ConsoleIT {
                 .doesNotHaveDuplicates()
                 .allMatch(row -> row.contains("orders-1042"));
         assertThat(browser.texts("nav a"))
-                .containsExactly("Events", "Streams", "Groups", "Timers", "Schemas", "Overview");
+                .containsExactly(
+                        "Events",
+                        "Streams",
+                        "Groups",
+                        "Processes",
+                        "Timers",
+                        "Schemas",
+                        "Overview");
         browser.press("nav [href$=overview]");
         browser.awaitText(ROWS, "n3", "alive");
         browser.press("#sign-out");

@@ -17,6 +17,7 @@ import { newGroup } from './views/new-group.js';
 import { operations } from './views/operations.js';
 import { members, overview } from './views/overview.js';
 import { partitions } from './views/partitions.js';
+import { processes } from './views/processes.js';
 import { schemas } from './views/schemas.js';
 import { streams } from './views/streams.js';
 import { subscribers } from './views/subscribers.js';
@@ -38,8 +39,8 @@ let isUpdateDue = false;
 function allowedViews() {
   const { mayRead, mayOperate, mayErase } = session;
   return mayOperate
-    ? { overview, partitions, subscribers, groups, streams, ...(mayRead && { events }), timers, schemas, operations, erasure, audit }
-    : { ...(mayRead && { events, streams, groups, timers }), ...(mayErase && { erasure }), ...((mayRead || mayErase) && { schemas }), overview: members };
+    ? { overview, partitions, subscribers, groups, processes, streams, ...(mayRead && { events }), timers, schemas, operations, erasure, audit }
+    : { ...(mayRead && { events, streams, groups, processes, timers }), ...(mayErase && { erasure }), ...((mayRead || mayErase) && { schemas }), overview: members };
 }
 
 /** Returns the views that only links lead to. */
