@@ -123,7 +123,8 @@ public final class AuditText {
                 .strip()
                 .replaceFirst("commit_micros$", "commit time")
                 .replaceFirst("from_micros$", "from")
-                .replace('_', ' ');
+                .replace('_', ' ')
+                .replaceFirst("\\b(\\w+) \\1$", "$1");
     }
 
     private static String value(String name, Matcher token, boolean isAtCut) {

@@ -7,12 +7,21 @@ import io.ridgeline.client.LayoutPlan;
 import io.ridgeline.client.LayoutStatus;
 import io.ridgeline.client.Operations;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// Stores a new layout, after which replicas move and partitions split or merge.
 ///
 /// @param parents the partitions that the change ends
-public record LayoutUpdate(LayoutPlan plan, List<Integer> parents, boolean dryRun)
+/// @param isNew false if the layout is known to equal the one before
+/// @param transfers the coordinators that a balance has moved although the layout was even
+public record LayoutUpdate(
+        LayoutPlan plan,
+        List<Integer> parents,
+        boolean dryRun,
+        boolean isNew,
+        List<Transfer> transfers)
         implements OperationResult {
     /// Stores a change, or plans it.
     ///
@@ -20,10 +29,64 @@ public record LayoutUpdate(LayoutPlan plan, List<Integer> parents, boolean dryRu
     public static LayoutUpdate run(
             OperationContext context, LayoutChange change, List<Integer> parents) {
         Operations operations = context.operations();
+        LayoutPlan plan =
+                context.dryRun() ? operations.planLayout(change) : operations.changeLayout(change);
+        return new LayoutUpdate(plan, parents, context.dryRun(), true, List.of());
+    }
+
+    /// {@return the same update, which knows whether it has changed the layout}
+    ///
+    /// @param version that of the layout before
+    public LayoutUpdate comparedTo(long version) {
         return new LayoutUpdate(
-                context.dryRun() ? operations.planLayout(change) : operations.changeLayout(change),
-                parents,
-                context.dryRun());
+                plan, parents, dryRun, plan.layout().version() != version, transfers);
+    }
+
+    /// Stores a balance, or plans it. If the layout is even already, it moves the coordinators to
+    /// the nodes that the layout prefers.
+    public static LayoutUpdate balance(OperationContext context, LayoutChange balance) {
+        long before = context.operations().layout().version();
+        LayoutUpdate update = run(context, balance, List.of()).comparedTo(before);
+        return update.isNew
+                ? update
+                : new LayoutUpdate(
+                        update.plan,
+                        List.of(),
+                        update.dryRun,
+                        false,
+                        returnCoordinators(context, update.plan.layout()));
+    }
+
+    /// A coordinator that an operator has moved stays where it is until the layout changes.
+    private static List<Transfer> returnCoordinators(
+            OperationContext context, LayoutStatus layout) {
+        List<String> responding =
+                layout.nodes().stream()
+                        .filter(LayoutStatus.Node::responds)
+                        .map(LayoutStatus.Node::node)
+                        .toList();
+        List<Transfer> transfers = new ArrayList<>();
+        for (LayoutStatus.Partition each : layout.partitions()) {
+            String preferred = each.nodes().isEmpty() ? "" : each.nodes().getFirst();
+            if (each.partition() != LayoutStatus.SYSTEM_PARTITION
+                    && !layout.hasEnded(each)
+                    && !each.coordinator().equals(preferred)
+                    && each.members().contains(preferred)
+                    && responding.contains(preferred)
+                    && context.health()
+                                    .replica(each.partition(), preferred)
+                                    .map(ReplicaState::of)
+                                    .orElse(ReplicaState.SILENT)
+                            == ReplicaState.INTACT) {
+                transfers.add(Transfer.run(context, each.partition(), preferred, false));
+            }
+        }
+        return transfers;
+    }
+
+    @Override
+    public boolean changes() {
+        return isNew || !transfers.isEmpty();
     }
 
     /// {@return the size and the duration of some moves}
@@ -56,12 +119,20 @@ public record LayoutUpdate(LayoutPlan plan, List<Integer> parents, boolean dryRu
                         ? ""
                         : lineage.formatted(
                                 PartitionNumbers.list(parents), PartitionNumbers.list(children())))
-                + summary(plan.moves(), plan.copyTime());
+                + summary(plan.moves(), plan.copyTime())
+                + (transfers.isEmpty()
+                        ? ""
+                        : "; "
+                                + Plurals.counted(transfers.size(), "coordinator")
+                                + (dryRun ? " to move" : " moved"));
     }
 
     @Override
     public List<String> details() {
-        return plan.moves().stream().map(LayoutUpdate::describe).toList();
+        return Stream.concat(
+                        plan.moves().stream().map(LayoutUpdate::describe),
+                        transfers.stream().map(Transfer::describe))
+                .toList();
     }
 
     private static String describe(LayoutStatus.Move move) {

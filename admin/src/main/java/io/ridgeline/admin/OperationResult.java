@@ -11,6 +11,11 @@ public interface OperationResult {
     /// {@return the effect for programs} The names of the fields are part of the public interface.
     JsonFields toJson();
 
+    /// {@return false if there was nothing to do}
+    default boolean changes() {
+        return true;
+    }
+
     /// {@return a line for each part of the effect} The commands print tables instead.
     default List<String> details() {
         return List.of();

@@ -78,6 +78,11 @@ public record ParkedChange(
     }
 
     @Override
+    public boolean changes() {
+        return !streams.isEmpty();
+    }
+
+    @Override
     public String describe() {
         if (streams.isEmpty()) {
             return "group "

@@ -47,6 +47,11 @@ public record ProcessRetry(String process, List<ProcessStatus.Failure> failures)
     }
 
     @Override
+    public boolean changes() {
+        return !failures.isEmpty();
+    }
+
+    @Override
     public String describe() {
         return failures.isEmpty()
                 ? "process " + process + " has no failures"

@@ -45,6 +45,11 @@ public record QuorumChange(int partition, Quorums before, Quorums after)
     }
 
     @Override
+    public boolean changes() {
+        return !before.equals(after);
+    }
+
+    @Override
     public String describe() {
         return "%s: write quorum %d → %d and takeover quorum %d → %d of %d replicas%s"
                 .formatted(

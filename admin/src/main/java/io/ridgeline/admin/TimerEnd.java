@@ -49,6 +49,7 @@ public record TimerEnd(
     }
 
     /// {@return false if no timer was pending}
+    @Override
     public boolean changes() {
         return timer != null;
     }
@@ -60,7 +61,9 @@ public record TimerEnd(
             return subject
                     + " is not pending: it has fired, was cancelled or replaced, or has another name or key";
         }
-        return (fires ? "%s appends %s now instead of at %s" : "%s does not append %s at %s")
+        return (fires
+                        ? "%s appends %s now instead of at %s"
+                        : "%s is cancelled, and does not append %s at %s")
                 .formatted(subject, timer.type(), timer.dueAt());
     }
 

@@ -50,6 +50,11 @@ public record Upgrade(
     }
 
     @Override
+    public boolean changes() {
+        return !before.isFinished();
+    }
+
+    @Override
     public String describe() {
         return failures != null || before.isFinished()
                 ? "all logs use the newest version"

@@ -162,6 +162,11 @@ public final class GroupStatus {
         return filter().hasQuery();
     }
 
+    /// {@return the time of its creation} It tells the group from an earlier one with its name.
+    public Instant created() {
+        return Micros.toInstant(message.getCreatedMicros());
+    }
+
     /// {@return the number of failures of an event after which its stream is parked}
     public int attempts() {
         return message.getRetries().getAttempts();

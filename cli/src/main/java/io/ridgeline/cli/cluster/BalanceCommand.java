@@ -1,5 +1,7 @@
 package io.ridgeline.cli.cluster;
 
+import io.ridgeline.admin.LayoutUpdate;
+import io.ridgeline.admin.OperationContext;
 import io.ridgeline.client.LayoutChange;
 import picocli.CommandLine.Command;
 
@@ -8,5 +10,10 @@ public final class BalanceCommand extends LayoutChangeCommand {
     @Override
     LayoutChange change() {
         return LayoutChange.balance();
+    }
+
+    @Override
+    LayoutUpdate run(OperationContext context, LayoutChange change) {
+        return LayoutUpdate.balance(context, change);
     }
 }

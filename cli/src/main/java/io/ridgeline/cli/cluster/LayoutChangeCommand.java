@@ -28,6 +28,10 @@ abstract class LayoutChangeCommand extends ClientCommand {
         return List.of();
     }
 
+    LayoutUpdate run(OperationContext context, LayoutChange change) {
+        return LayoutUpdate.run(context, change, endingPartitions());
+    }
+
     @Override
     public final Integer call() throws InterruptedException {
         if (dryRun && waits) {
@@ -37,9 +41,7 @@ abstract class LayoutChangeCommand extends ClientCommand {
         Terminal terminal = terminal();
         LayoutPrinter printer = new LayoutPrinter(terminal, common.json);
         try (RidgelineClient client = connect()) {
-            LayoutUpdate update =
-                    LayoutUpdate.run(
-                            new OperationContext(client, dryRun), change, endingPartitions());
+            LayoutUpdate update = run(new OperationContext(client, dryRun), change);
             LayoutStatus layout = update.plan().layout();
             if (!common.json) {
                 printer.moves(update.plan().moves());

@@ -11,6 +11,7 @@ import io.ridgeline.runtime.access.Permission;
 import io.ridgeline.runtime.access.RequestOrigin;
 import io.ridgeline.runtime.access.User;
 import io.ridgeline.runtime.config.RidgelineConfig;
+import io.ridgeline.runtime.context.RunningNode;
 import io.ridgeline.runtime.node.Node;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
@@ -164,9 +165,12 @@ final class ConsoleApi {
         }
     }
 
+    /// The page repeats this request to learn whether the node answers, so it calls no other node.
     private JsonFields session(User user) {
         RidgelineConfig config = node.configuration().values();
+        RunningNode running = node.running();
         return new JsonFields()
+                .put("withoutQuorum", running == null ? null : running.partitionsWithoutQuorum())
                 .put("node", config.node())
                 .put("cluster", config.cluster())
                 .put("user", access.isEnabled() ? user.name() : "")

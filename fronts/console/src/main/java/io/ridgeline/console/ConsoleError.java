@@ -19,11 +19,16 @@ final class ConsoleError extends RuntimeException {
     /// Null unless the failure tells whether the request may have had an effect.
     private final @Nullable Outcome outcome;
 
+    /// The only key under which the stream of the request exists; null for other failures.
+    private final @Nullable String key;
+
     ConsoleError(ErrorCode code, String message) {
-        this(code, null, message);
+        this(code, null, message, null);
     }
 
-    private ConsoleError(ErrorCode code, @Nullable Outcome outcome, String message) {
+    private ConsoleError(
+            ErrorCode code, @Nullable Outcome outcome, String message, @Nullable String key) {
+        this.key = key;
         super(message, null, false, false);
         this.code = code;
         this.outcome = outcome;
@@ -33,7 +38,13 @@ final class ConsoleError extends RuntimeException {
         return switch (failure) {
             case ConsoleError error -> error;
             case RidgelineException refusal ->
-                    new ConsoleError(refusal.code(), refusal.outcome(), refusal.getMessage());
+                    new ConsoleError(
+                            refusal.code(),
+                            refusal.outcome(),
+                            explain(refusal),
+                            "1".equals(refusal.details().get("keys"))
+                                    ? refusal.details().get("partition_key")
+                                    : null);
             case OperationException refusal ->
                     new ConsoleError(refusal.code(), String.valueOf(refusal.getMessage()));
             case IllegalArgumentException invalid ->
@@ -44,9 +55,18 @@ final class ConsoleError extends RuntimeException {
                 yield new ConsoleError(
                         ErrorCode.INTERNAL,
                         Outcome.UNKNOWN,
-                        "internal error; see the log of this node");
+                        "internal error; see the log of this node",
+                        null);
             }
         };
+    }
+
+    /// Replaces the words that mean nothing to a user of the page.
+    private static String explain(RidgelineException refusal) {
+        String message = refusal.getMessage();
+        return message.contains("Connection refused")
+                ? "a node that this request needs is down, and no other has taken over; see the overview"
+                : message.replaceFirst("^start\\.order:? ", "the time ");
     }
 
     ErrorCode code() {
@@ -60,7 +80,10 @@ final class ConsoleError extends RuntimeException {
         }
         if (!response.ended()) {
             JsonFields json =
-                    new JsonFields().put("error", code.name()).put("message", getMessage());
+                    new JsonFields()
+                            .put("error", code.name())
+                            .put("message", getMessage())
+                            .put("key", key);
             response.end((outcome == null ? json : json.put("outcome", outcome.name())) + "\n");
         }
     }

@@ -3,6 +3,7 @@ package io.ridgeline.console;
 import io.ridgeline.admin.json.ErasureJson;
 import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.client.Erase;
+import io.ridgeline.client.EraseResult;
 import io.ridgeline.client.RidgelineClient;
 
 /// Answers the requests that erase events, and that ask for the receipt.
@@ -12,9 +13,17 @@ final class ErasureRequests {
     /// Erases events, or counts them in a dry run, which is the default.
     static JsonFields erase(RidgelineClient client, Parameters parameters) {
         Erase events = selection(parameters);
-        return parameters.flag("execute")
-                ? ErasureJson.result(client.erasures().erase(events), false)
-                : ErasureJson.result(client.erasures().preview(events), true);
+        EraseResult preview = client.erasures().preview(events);
+        // Further events of the same streams are erased, too. A count that ran out of time varies.
+        String token =
+                parameters.requireToken(
+                        preview.isLowerBound() ? "many" : Long.toString(preview.streams()),
+                        "the selection has other streams by now");
+        boolean executes = parameters.flag("execute");
+        EraseResult result = executes ? client.erasures().erase(events) : preview;
+        return ErasureJson.result(result, !executes)
+                .put("token", token)
+                .put("changes", result.events() > 0 || result.isLowerBound());
     }
 
     static JsonFields receipt(RidgelineClient client) {

@@ -19,7 +19,9 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -61,22 +63,25 @@ final class EventQueries {
                         : new JsonFields().put("pageToken", page.nextPageToken()));
     }
 
-    /// {@return a page of events, newest first; or the one with the requested id}
+    /// {@return a page of events, newest first; or the one with the requested id} The page scans
+    /// instead if a field has no index.
     static JsonFields events(RidgelineClient client, Parameters parameters, EventDecoder decoder) {
         EventSelection selection = EventSelection.of(parameters);
+        Predicate<RecordedEvent> criteria = EventCriteria.of(parameters);
         if (!parameters.text("id").isBlank()) {
+            String key = parameters.text("key");
+            UUID id = parameters.id("id");
             return page(
-                    client
-                            .get(parameters.id("id"))
-                            .map(event -> summary(event, decoder.decode(event)))
-                            .stream()
-                            .toList(),
+                    (key.isEmpty() ? client.get(id) : client.get(id, key))
+                                    .filter(criteria)
+                                    .map(event -> summary(event, decoder.decode(event)))
+                                    .stream()
+                                    .toList(),
                     null);
         }
-        Instant until = parameters.time("until");
         boolean isAll = selection.source().equals(Source.all());
         Read read = selection.newestFirst(client, parameters);
-        if (isAll || until == null) {
+        if (isAll || parameters.text("until").isBlank()) {
             // One more event tells whether there is a next page.
             read.limit(PAGE_ITEMS + 1);
         }
@@ -94,9 +99,7 @@ final class EventQueries {
                             isAll
                                     ? new JsonFields().put("before", Long.toString(lastOrdinal))
                                     : EventSelection.from(selection.source(), event));
-                } else if (isAll
-                        || until == null
-                        || !event.commitTime().orElse(until).isAfter(until)) {
+                } else if (isAll || criteria.test(event)) {
                     bytesLeft -= event.sizeBytes();
                     found.add(summary(event, decoder.decode(event)));
                     // The placeholder of a lost event is not at the place of its ordinal.
@@ -163,6 +166,9 @@ final class EventQueries {
                 .put("partition", event.partition())
                 .put("sequence", event.sequence())
                 .put("type", event.type())
+                .put(
+                        "removed",
+                        event.isSkipped() ? (event.isErased() ? "erased" : "skipped") : null)
                 .put("created", event.created().toString())
                 .put("ordinal", Long.toString(event.ordinal()))
                 .put("committed", event.commitTime().map(Instant::toString).orElse(null))

@@ -34,9 +34,9 @@ import java.util.function.IntFunction;
 
 /// A request for an operation, or for its dry run, which is the default.
 ///
-/// The answer has `steps` with the effects, `problems`, and a `token`. If an effect depends on the
-/// state of the cluster, the execution needs the token of its dry run, and is refused after a
-/// change.
+/// The answer has `steps` with the effects, `problems`, whether it `changes` anything, and a
+/// `token`. If an effect depends on the state of the cluster, the execution needs the token of its
+/// dry run, and is refused after a change.
 final class OperationRequest {
     private final RidgelineClient client;
     private final Parameters parameters;
@@ -45,6 +45,7 @@ final class OperationRequest {
     private final List<String> steps = new ArrayList<>();
     private final List<String> problems = new ArrayList<>();
     private String token = "";
+    private boolean changes;
 
     OperationRequest(RidgelineClient client, Parameters parameters) {
         this.client = client;
@@ -55,9 +56,7 @@ final class OperationRequest {
 
     JsonFields run() {
         switch (parameters.required("operation")) {
-            case "transfer" ->
-                    forEachPartition(
-                            each -> Transfer.run(context, each, node(), parameters.flag("force")));
+            case "transfer" -> transfer();
             case "sync" -> forEachPartition(each -> ReplicaChange.sync(context, each, node()));
             case "drain" -> changeReplicas(ReplicaAction.DRAIN);
             case "return" -> changeReplicas(ReplicaAction.RETURN);
@@ -71,7 +70,8 @@ final class OperationRequest {
                     changeLayout(
                             LayoutChange.move(
                                     parameters.partition(), node(), parameters.required("to")));
-            case "balance" -> changeLayout(LayoutChange.balance());
+            case "balance" ->
+                    report(LayoutUpdate.balance(context, ifUnchanged(LayoutChange.balance())));
             case "split" ->
                     changeLayout(
                             LayoutChange.split(parameters.partition()), parameters.partition());
@@ -84,8 +84,10 @@ final class OperationRequest {
             case "group-retry" -> report(ParkedChange.retry(context, group(), parkedStreams()));
             case "group-skip" -> skipParked();
             case "group-reset" ->
-                    report(GroupReset.plan(context, group(), parameters.groupStart()).run(context));
-            case "group-delete" -> report(GroupDeletion.plan(context, group()).run(context));
+                    report(
+                            GroupReset.plan(context, sameGroup(), parameters.groupStart())
+                                    .run(context));
+            case "group-delete" -> report(GroupDeletion.plan(context, sameGroup()).run(context));
             case "process-retry" -> retryProcess(parameters.text("key"));
             case "timer-cancel" -> endTimer(false);
             case "timer-fire" -> endTimer(true);
@@ -101,6 +103,7 @@ final class OperationRequest {
         }
         return new JsonFields()
                 .put("dryRun", dryRun)
+                .put("changes", changes)
                 .put("steps", steps)
                 .put("problems", problems)
                 .put("token", token);
@@ -112,13 +115,55 @@ final class OperationRequest {
     }
 
     private void report(OperationResult result) {
+        changes |= result.changes();
         steps.add(result.describe());
         steps.addAll(result.details());
         problems.addAll(result.problems());
     }
 
+    /// The token has the partitions that the dry run has found on the node to leave.
+    private void transfer() {
+        String from = parameters.text("from").strip();
+        List<Integer> partitions =
+                from.isEmpty()
+                        ? parameters.partitions()
+                        : Transfer.candidates(context, from, node());
+        if (!from.isEmpty()) {
+            if (!parameters.text("partitions").isBlank()) {
+                partitions = partitions.stream().filter(parameters.partitions()::contains).toList();
+            }
+            requireUnchanged(partitions.toString(), "the coordinators have changed");
+        }
+        List<Integer> there = client.operations().health().coordinatedBy(node());
+        partitions.stream()
+                .filter(there::contains)
+                .forEach(each ->
+                        steps.add(
+                                "%s coordinates %s already"
+                                        .formatted(node(), PartitionNumbers.name(each))));
+        forEach(
+                partitions.stream().filter(each -> !there.contains(each)).toList(),
+                each -> Transfer.run(context, each, node(), parameters.flag("force")));
+    }
+
+    /// {@return the name of the group, unless another one has taken it since the dry run}
+    private String sameGroup() {
+        requireUnchanged(
+                client.groups().status(group()).created().toString(),
+                "the group was deleted and created again");
+        return group();
+    }
+
+    private void requireUnchanged(String state, String change) {
+        token = parameters.requireToken(state, change);
+    }
+
     private void forEachPartition(IntFunction<OperationResult> operation) {
-        for (int partition : parameters.partitions()) {
+        forEach(parameters.partitions(), operation);
+    }
+
+    private void forEach(List<Integer> partitions, IntFunction<OperationResult> operation) {
+        for (int partition : partitions) {
             try {
                 report(operation.apply(partition));
             } catch (RidgelineException | OperationException | IllegalArgumentException e) {
@@ -143,11 +188,21 @@ final class OperationRequest {
     }
 
     private void changeLayout(LayoutChange change, Integer... parents) {
+        LayoutUpdate update =
+                LayoutUpdate.run(context, ifUnchanged(change), List.of(parents))
+                        .comparedTo(Long.parseLong(token));
+        if (parents.length > 0 && !update.changes()) {
+            throw new ConsoleError(
+                    ErrorCode.COMMAND_REFUSED, "this was done already: " + update.describe());
+        }
+        report(update);
+    }
+
+    /// The token is the version of the layout at the dry run.
+    private LayoutChange ifUnchanged(LayoutChange change) {
         long version = dryRun ? client.operations().layout().version() : parameters.number("token");
         token = Long.toString(version);
-        report(
-                LayoutUpdate.run(
-                        context, dryRun ? change : change.ifVersion(version), List.of(parents)));
+        return dryRun ? change : change.ifVersion(version);
     }
 
     private void merge(List<Integer> parents) {
@@ -194,18 +249,13 @@ final class OperationRequest {
 
     private void skipParked() {
         ParkedChange.Plan plan = ParkedChange.planSkip(context, group(), parkedStreams());
-        token = plan.token();
-        if (!dryRun && !token.equals(parameters.text("token"))) {
-            throw new ConsoleError(
-                    ErrorCode.COMMAND_REFUSED,
-                    "the parked streams have changed; repeat the dry run");
-        }
+        requireUnchanged(plan.token(), "the parked streams have changed");
         report(plan.run(context));
     }
 
     /// The id keeps a stale page from ending a later timer with the same name.
     private void endTimer(boolean fires) {
-        TimerEnd end =
+        report(
                 TimerEnd.plan(
                                 context,
                                 parameters.text("stream"),
@@ -213,8 +263,7 @@ final class OperationRequest {
                                 parameters.text("name"),
                                 parameters.id("id"),
                                 fires)
-                        .run(context);
-        (end.changes() ? steps : problems).add(end.describe());
+                        .run(context));
     }
 
     private ParkedSelection parkedStreams() {

@@ -3,6 +3,7 @@ package io.ridgeline.console;
 import io.ridgeline.admin.PartitionNumbers;
 import io.ridgeline.admin.input.Timestamps;
 import io.ridgeline.api.forms.Ids;
+import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.GroupStart;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.DecodeException;
@@ -56,6 +57,17 @@ record Parameters(JsonObject json) {
 
     boolean flag(String name) {
         return text(name).equals("true");
+    }
+
+    /// Binds an execution to the state that its dry run has seen.
+    ///
+    /// @param change the reason for a refusal
+    /// @return the state, as the token for the execution
+    String requireToken(String state, String change) {
+        if (flag("execute") && !state.equals(text("token"))) {
+            throw new ConsoleError(ErrorCode.COMMAND_REFUSED, change + "; repeat the dry run");
+        }
+        return state;
     }
 
     /// {@return the values of a parameter, which commas or spaces separate}

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// One step of a search that no index answers. The page requests step after step, so a scan ends as
@@ -43,12 +44,13 @@ final class ScanStep {
             Parameters parameters,
             int itemsMax,
             Function<RecordedEvent, Optional<JsonFields>> match) {
+        Predicate<RecordedEvent> criteria = EventCriteria.of(parameters);
         return run(
                 selection.indexed().newestFirst(client, parameters),
                 selection.source(),
                 "before",
                 itemsMax,
-                event -> selection.matches(event) ? match.apply(event) : Optional.empty());
+                event -> criteria.test(event) ? match.apply(event) : Optional.empty());
     }
 
     /// Scans all events, in the cluster order.

@@ -3,7 +3,6 @@ package io.ridgeline.console;
 import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RidgelineClient;
-import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
@@ -32,22 +31,23 @@ final class TextSearch {
         this.decoder = decoder;
     }
 
-    /// {@return a [ScanStep], with the number of events that were searched `undecoded`}
+    /// {@return a [ScanStep], with the number of events that were searched `undecoded`} The text is
+    /// optional, since other fields have no index either.
     static JsonFields step(RidgelineClient client, Parameters parameters, EventDecoder decoder) {
-        TextSearch search = new TextSearch(parameters.text("text"), decoder);
-        EventSelection selection = EventSelection.of(parameters);
-        Instant until = parameters.time("until");
+        String text = parameters.text("text");
+        TextSearch search = text.isEmpty() ? null : new TextSearch(text, decoder);
         JsonFields step =
                 ScanStep.backward(
                         client,
-                        selection,
+                        EventSelection.of(parameters),
                         parameters,
                         ScanStep.ITEMS,
                         event ->
-                                until != null && event.commitTime().orElse(until).isAfter(until)
-                                        ? Optional.empty()
+                                search == null
+                                        ? Optional.of(
+                                                EventQueries.summary(event, decoder.decode(event)))
                                         : search.find(event));
-        return step.put("undecoded", search.undecoded());
+        return step.put("undecoded", search == null ? 0 : search.undecoded());
     }
 
     /// {@return the number of events so far of which only the raw bytes were searched} Any thread

@@ -22,8 +22,14 @@ final class TimerQueries {
         }
         TimerListing.Page page = timers.page(parameters.text("page"), TIMERS_PER_PAGE);
         String next = page.nextPageToken();
+        String key = parameters.text("key");
         return new JsonFields()
-                .put("items", page.timers(), TimerJson::summary)
+                .put(
+                        "items",
+                        page.timers().stream()
+                                .filter(each -> key.isEmpty() || key.equals(each.partitionKey()))
+                                .toList(),
+                        TimerJson::summary)
                 .put("next", next.isEmpty() ? null : new JsonFields().put("page", next));
     }
 }

@@ -246,7 +246,7 @@ class ConsoleIT {
     @Test
     void everyOperationHasADryRun() {
         Map.ofEntries(
-                        Map.entry("transfer", "n2 can take over partition 1"),
+                        Map.entry("transfer", "partition 1"),
                         Map.entry("verify", "n3 intact"),
                         Map.entry("sync", "on n2 would copy 0 entries"),
                         Map.entry("drain", "can be drained"),
@@ -496,11 +496,11 @@ class ConsoleIT {
         browser.type("[name=tagKey]", "name");
         browser.type("[name=tagValue]", "Ada");
         dryRun(browser);
-        browser.awaitText("#outcome", "0 events");
+        browser.awaitText("#outcome", "Nothing to do");
         browser.awaitCount("#execute", 0);
         browser.type("[name=tagValue]", " =" + MARKUP);
         dryRun(browser);
-        browser.awaitText("#outcome", "1 event in 1 stream would be erased", stream);
+        browser.awaitText("#outcome", "1 record in 1 stream would be erased", stream);
         assertThat(browser.texts("main img")).isEmpty();
         assertThat(browser.evaluate("location.href").asText()).doesNotContain("Ada");
         browser.press("#execute");
@@ -510,7 +510,7 @@ class ConsoleIT {
         browser.awaitText("#receipt", "n3");
         browser.screenshot("erasure");
         browser.press("#execute");
-        browser.awaitText("#outcome", "Done", "1 event in 1 stream erased");
+        browser.awaitText("#outcome", "Done", "1 record in 1 stream erased");
         assertThat(erased(stream)).containsExactly(true, false);
         browser.awaitText(
                 "#receipt", "All erasures are finished", "n1", "n2", "n3", "Out of reach");

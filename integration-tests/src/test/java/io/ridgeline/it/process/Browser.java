@@ -122,6 +122,47 @@ public final class Browser implements AutoCloseable {
                                 false)));
     }
 
+    /// Puts the page into a time zone, such as `Europe/Berlin`. It takes effect at the next load.
+    public void setZone(String zone) {
+        post(
+                "/goog/cdp/execute",
+                Map.of(
+                        "cmd",
+                        "Emulation.setTimezoneOverride",
+                        "params",
+                        Map.of("timezoneId", zone)));
+    }
+
+    /// Clicks twice with the mouse on the place where an element is at first.
+    public void clickTwice(String selector, Duration pause) {
+        awaitCount(selector, 1);
+        JsonNode box =
+                evaluate(
+                        "document.querySelector(arguments[0]).getBoundingClientRect().toJSON()",
+                        selector);
+        Map<String, ?> down = Map.of("type", "pointerDown", "button", 0);
+        Map<String, ?> up = Map.of("type", "pointerUp", "button", 0);
+        List<?> steps =
+                List.of(
+                        Map.of(
+                                "type",
+                                "pointerMove",
+                                "x",
+                                box.get("x").asInt() + 8,
+                                "y",
+                                box.get("y").asInt() + 8),
+                        down,
+                        up,
+                        Map.of("type", "pause", "duration", pause.toMillis()),
+                        down,
+                        up);
+        post(
+                "/actions",
+                Map.of(
+                        "actions",
+                        List.of(Map.of("type", "pointer", "id", "mouse", "actions", steps))));
+    }
+
     /// Presses Enter on a link or button. Unlike a click, this cannot miss one that moves.
     public void press(String selector) {
         type(selector, ENTER);

@@ -58,6 +58,17 @@ public record RunningNode(
         return topology.view().members().stream().filter(each -> isReachable(each.node())).toList();
     }
 
+    /// {@return the partitions that take no writes as far as this node knows}
+    public List<Integer> partitionsWithoutQuorum() {
+        return partitions.all().stream()
+                .filter(each ->
+                        each.hasBegun()
+                                && (each.coordinator() == null
+                                        || !each.hasWriteQuorum(this::isReachable)))
+                .map(each -> each.id().value())
+                .toList();
+    }
+
     private boolean isReachable(NodeId node) {
         return node.equals(self.node()) || isConnected(node);
     }

@@ -1,12 +1,13 @@
 // The frame of the page: login, navigation and theme.
 //
-// A view is a function that is called when it opens, and returns a function that renders it. It gets the `parameters` of
-// its address, the `session`, the `cluster`, `update` to have itself rendered again, and a `signal` that it has closed.
+// A view is a function that is called when it opens, and returns a function that renders it. It gets the `Context` of types.js, and the `cluster`.
 import { html, nothing, render } from './template.js';
-import { ask, forgetToken, hasToken, setToken } from './api.js';
+import { abandonRequests, ask, forgetToken, hasToken, poll, setToken } from './api.js';
 import { toneOf, watchCluster } from './cluster.js';
-import { counted, sentence } from './format.js';
-import { badge, errorNotice, link, onSubmit } from './widgets.js';
+import { eventDialog } from './event-dialog.js';
+import { counted, duration, sentence, time, ZONE } from './format.js';
+import { assess, isOutdated, setPulse } from './freshness.js';
+import { badge, errorNotice, link, onSubmit, open } from './widgets.js';
 import { append } from './views/append.js';
 import { audit } from './views/audit.js';
 import { causes } from './views/causes.js';
@@ -24,6 +25,16 @@ import { subscribers } from './views/subscribers.js';
 import { timers } from './views/timers.js';
 
 const THEME = 'ridgeline-theme';
+const PULSE_MILLIS = 1000;
+const PULSE_DEADLINE_MILLIS = 4000;
+
+/** Nobody waits for the other requests once the node has been silent for this long. */
+const SILENCE_MILLIS = 10_000;
+
+const MEMORIES_MAX = 10;
+
+/** The views that show the reports of the nodes. */
+const CLUSTER_VIEWS = [overview, partitions, operations];
 
 /** The entries of the navigation under which the linked views appear. */
 const PARENTS = { causes: 'events', append: 'events', 'new-group': 'groups' };
@@ -32,7 +43,11 @@ let session;
 let loginError;
 let cluster;
 let view;
-let sessionEnd;
+let dialog;
+let sessionEnd = new AbortController();
+
+/** The loaded pages of the latest entries in the browser's history. */
+const memories = new Map();
 let isUpdateDue = false;
 
 /** Returns the views in the navigation. The first one is the default. */
@@ -50,28 +65,74 @@ const linkedViews = () => ({
   ...((session.mayRead || session.mayOperate) && { 'new-group': newGroup }),
 });
 
+/** Returns all views that the user may open. */
+export const routes = () => ({ ...allowedViews(), ...linkedViews() });
+
 function update() {
   if (isUpdateDue) return;
   isUpdateDue = true;
   queueMicrotask(() => {
     isUpdateDue = false;
-    render(session ? frame() : login(), document.body);
-    if (session) render(view.render(), view.element);
+    render(session ? frame(assess(view.sources)) : login(), document.body);
+    if (!session) return;
+    render(view.render(), view.element);
+    followKey();
   });
 }
 
-function openView() {
-  if (!session) return;
+/** Opens a stream that was named without a key under the one that it has. */
+function followKey() {
+  const key = [...view.sources.values()].find(({ error }) => error?.key)?.error.key;
+  if (key && view.parameters.stream && !view.parameters.key) location.replace(link(view.name, { ...addressed().parameters, key }));
+}
+
+function addressed() {
   const [wanted, query] = location.hash.slice('#/'.length).split('?');
-  const views = { ...allowedViews(), ...linkedViews() };
-  const name = Object.hasOwn(views, wanted) ? wanted : Object.keys(views)[0];
-  const parameters = Object.fromEntries(new URLSearchParams(query));
+  const name = Object.hasOwn(routes(), wanted) ? wanted : Object.keys(routes())[0];
+  return { name, parameters: Object.fromEntries(new URLSearchParams(query)) };
+}
+
+/** An event in front of a view is part of the address, but leaves that view as it is. */
+function onAddress() {
+  if (!session) return;
+  const { name, parameters: { event, ...parameters } } = addressed();
+  const { version, ...withoutVersion } = parameters;
+  const isByVersion = name === 'events' && parameters.stream && version;
+  const own = isByVersion ? withoutVersion : parameters;
+  if (view?.address === link(name, own)) history.replaceState({ entry: view.entry }, '');
+  else openView(name, own);
+  const [partition, sequence] = event?.split('.') ?? [];
+  const place = (event && { partition, sequence }) || (isByVersion && { stream: parameters.stream, key: parameters.key ?? '', version });
+  document.querySelector('dialog')?.close();
+  dialog = place ? eventDialog(place, { ...view.context, track() {} }, onDialogClosed) : null;
+  update();
+}
+
+function onDialogClosed({ target }) {
+  if (target.isConnected && !target.open && dialog) location.replace(view.address);
+}
+
+function reloadView() {
+  history.replaceState(null, '');
+  view.address = null;
+  onAddress();
+}
+
+function openView(name, parameters) {
   const focused = view?.element.contains(document.activeElement) && document.activeElement;
   if (name !== view?.name) scrollTo(0, 0);
   view?.end.abort();
+  const entry = history.state?.entry ?? Math.random();
+  history.replaceState({ entry }, '');
+  const memory = memories.get(entry) ?? new Map();
+  memories.set(entry, memory);
+  if (memories.size > MEMORIES_MAX) memories.delete(memories.keys().next().value);
+  const sources = new Map(CLUSTER_VIEWS.includes(routes()[name]) ? [['nodes', cluster.source]] : []);
+  const end = new AbortController();
+  const context = { parameters, session, cluster, update, memory, signal: end.signal, track: (request, source) => sources.set(request, source) };
   // A new element, so that no input of the previous view remains.
-  view = { name, end: new AbortController(), element: document.createElement('div') };
-  view.render = views[name]({ parameters, session, cluster, update, signal: view.end.signal });
+  view = { name, parameters, address: link(name, parameters), entry, end, sources, context, element: document.createElement('div') };
+  view.render = routes()[name](context);
   document.title = `${sentence(name.replace('-', ' '))} · ${session.cluster} · Ridgeline`;
   update();
   if (focused) queueMicrotask(() => focusContent(focused.name));
@@ -83,23 +144,47 @@ function focusContent(fieldName) {
 }
 
 async function checkLogin() {
+  const { signal } = sessionEnd;
   try {
-    const wasSignedIn = Boolean(session);
-    session = await ask('session');
-    if (wasSignedIn) return;
-    sessionEnd?.abort();
-    sessionEnd = new AbortController();
-    cluster = session.mayOperate ? watchCluster({ signal: sessionEnd.signal, update }) : null;
-    openView();
+    const answer = await ask('session', {}, signal);
+    if (!session) beginSession(answer);
   } catch (error) {
-    const isRefused = error.code === 'UNAUTHENTICATED';
-    if (!isRefused || hasToken()) loginError = error;
-    if (isRefused) forgetToken();
-    sessionEnd?.abort();
-    view?.end.abort();
-    session = null;
-    update();
+    if (!signal.aborted) onLoginFailed(error);
   }
+}
+
+function onLoginFailed(error) {
+  const isRefused = error.code === 'UNAUTHENTICATED';
+  if (session && !isRefused) return;
+  if (!isRefused || hasToken()) loginError = error;
+  if (isRefused) forgetToken();
+  endSession();
+}
+
+function beginSession(answer) {
+  session = answer;
+  const { signal } = sessionEnd;
+  const pulse = poll('session', {}, PULSE_MILLIS, { signal, update: onPulse, track() {} }, PULSE_DEADLINE_MILLIS);
+  setPulse(Object.assign(pulse, { answer, at: Date.now() }));
+  cluster = session.mayOperate ? watchCluster({ signal, update }) : null;
+  onAddress();
+}
+
+function onPulse({ error, at }) {
+  if (error?.code === 'UNAUTHENTICATED') onLoginFailed(error);
+  else if (error && Date.now() - at > SILENCE_MILLIS) abandonRequests();
+  update();
+}
+
+/** Forgets everything that the user has seen. */
+function endSession() {
+  sessionEnd.abort();
+  sessionEnd = new AbortController();
+  view?.end.abort();
+  memories.clear();
+  session = cluster = view = dialog = null;
+  document.title = 'Ridgeline';
+  update();
 }
 
 function signIn({ token }) {
@@ -109,8 +194,9 @@ function signIn({ token }) {
 
 function signOut() {
   forgetToken();
-  session = loginError = null;
-  checkLogin();
+  loginError = null;
+  history.replaceState(null, '', location.pathname);
+  endSession();
 }
 
 function toggleTheme() {
@@ -135,13 +221,29 @@ const login = () => html`
   </main>`;
 
 function health() {
-  if (cluster?.error) return badge('No data', 'critical');
+  if (cluster && isOutdated(cluster.source)) return badge('No data', 'critical');
   if (!cluster?.nodes.length) return nothing;
   const { findings } = cluster;
   return html`<a href=${link('overview')}>${badge(findings.length ? counted(findings.length, 'finding') : 'Healthy', toneOf(findings))}</a>`;
 }
 
-const frame = () => html`
+function freshnessLine({ state, reason, at }) {
+  const because = reason ? `: ${reason}` : '';
+  const text = {
+    loading: 'Loading…',
+    current: at ? `Current as of ${time(at)}.` : 'Current.',
+    outdated: `Outdated${because}. This is from ${time(at)}, ${duration(Math.max(1, Math.round((Date.now() - at) / 1000)))} ago.`,
+    failed: `Failed${because}.`,
+  }[state];
+  const tone = { outdated: 'notice warning', failed: 'notice critical' }[state];
+  return html`
+    <p id="freshness" class=${tone ?? ''} data-state=${state}>
+      <span>${text} ${tone ? html`<button class="link" @click=${() => open(location.hash)}>Load again</button>` : nothing}</span>
+      <small>Times are in ${ZONE}.</small>
+    </p>`;
+}
+
+const frame = (freshness) => html`
   <button class="skip" @click=${() => focusContent()}>Skip to content</button>
   <header class="top">
     ${brand}
@@ -156,13 +258,17 @@ const frame = () => html`
       ${hasToken() ? html`<button id="sign-out" @click=${signOut}>Sign out</button>` : nothing}
     </div>
   </header>
-  <main tabindex="-1" class=${cluster?.error ? 'stale' : ''}>
+  <main tabindex="-1" class=${freshness.state === 'outdated' ? 'stale' : ''}>
     <h1 class="visually-hidden">${sentence(view.name.replace('-', ' '))}</h1>
-    ${errorNotice(cluster?.error)}
+    ${freshnessLine(freshness)}
+    ${errorNotice(view.sources.get('nodes')?.error)}
     ${view.element}
+    ${dialog?.()}
   </main>`;
 
 document.documentElement.dataset.theme = localStorage.getItem(THEME) ?? '';
-addEventListener('hashchange', openView);
+addEventListener('hashchange', onAddress);
+addEventListener('reload-view', reloadView);
+setInterval(() => session && update(), PULSE_MILLIS);
 addEventListener('login-refused', checkLogin);
 checkLogin();

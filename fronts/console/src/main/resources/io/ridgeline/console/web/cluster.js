@@ -10,7 +10,6 @@ const COLOURS = ['#3b82f6', '#14a89a', '#a66cf0', '#e0609f', '#7f9c1e', '#2aa5d6
 export function watchCluster({ signal, update }) {
   const cluster = { nodes: [], partitions: [], findings: [], history: [] };
   function onPoll({ answer, error }) {
-    cluster.error = error;
     if (!error) {
       cluster.partitions = partitionsOf(answer.items);
       cluster.findings = findingsOf(answer);
@@ -19,7 +18,7 @@ export function watchCluster({ signal, update }) {
     }
     update();
   }
-  poll('nodes', {}, 1000, { signal, update: onPoll });
+  cluster.source = poll('nodes', {}, 1000, { signal, update: onPoll, track() {} });
   return cluster;
 }
 
@@ -78,7 +77,7 @@ function nodesOf({ items, failures }, { partitions, findings }) {
     colour: COLOURS[index % COLOURS.length],
     details: items.find((report) => report.node === name),
     findings: findings.filter((each) => each.node === name),
-    replicas: partitions.flatMap(({ partition, coordinator, replicas }) =>
+    replicas: partitions.filter(({ children }) => !children.length).flatMap(({ partition, coordinator, replicas }) =>
       replicas.filter((each) => each.node === name).map((each) => ({ ...each, partition, coordinates: coordinator === name }))),
   }));
 }

@@ -1,12 +1,12 @@
 // The dialog with one event.
 import { html, nothing } from './template.js';
-import { ask } from './api.js';
+import { load } from './api.js';
 import { content } from './content.js';
-import { causesAddress, streamLink } from './event-links.js';
-import { sentence } from './format.js';
-import { badge, errorNotice, facts, link, placeholder } from './widgets.js';
+import { causesAddress, eventAddress, streamLink, typeOf } from './event-links.js';
+import { exactTime, sentence, visibleName } from './format.js';
+import { badge, errorNotice, facts, link, loading } from './widgets.js';
 
-/** @import { Content, Context, EventRow, Session } from './types.js' */
+/** @import { Content, Context, EventRow, Loaded, Session } from './types.js' */
 /**
  * @typedef {object} Contents
  * @property {string} contentType
@@ -17,40 +17,28 @@ import { badge, errorNotice, facts, link, placeholder } from './widgets.js';
  * @property {string} [undecoded] the reason why binary data is not decoded
  */
 
-/** @param {Context} context */
-export function eventDialog({ session, signal, update }) {
-  /** @type {{type: string, body: unknown}} */
-  let shown = { type: '', body: nothing };
-
-  /**
-   * @param {string} type the heading until the event is there
-   * @param {Record<string, string | number>} place a partition and a sequence, or a stream, its key and a version
-   */
-  async function open(type, place) {
-    /** @type {typeof shown} */
-    const opened = { type, body: placeholder('Loading…') };
-    shown = opened;
-    update();
-    // A view that has just opened is rendered first.
-    queueMicrotask(() => document.querySelector('dialog')?.showModal());
-    try {
-      const event = await ask('event', place, signal);
-      Object.assign(opened, { type: event.type, body: details(event, session) });
-    } catch (error) {
-      opened.body = errorNotice(error);
-    }
-    update();
-  }
-
-  const render = () => html`
-    <dialog aria-labelledby="event-type" closedby="any">
+/**
+ * Opens the dialog.
+ * @param {Record<string, string>} place a partition and a sequence, or a stream, its key and a version
+ * @param {Context} context
+ * @param {() => void} onClose
+ */
+export function eventDialog(place, context, onClose) {
+  /** @type {Loaded<EventRow & Contents>} */
+  const found = load('event', place, context);
+  // The frame is rendered first.
+  context.update();
+  queueMicrotask(() => document.querySelector('dialog')?.showModal());
+  return () => html`
+    <dialog aria-labelledby="event-type" closedby="any" @close=${onClose}>
       <div class="heading">
-        <h2 id="event-type">${shown.type}</h2>
+        <h2 id="event-type">${found.answer ? typeOf(found.answer) : 'Event'}</h2>
         <button @click=${() => document.querySelector('dialog')?.close()}>Close</button>
       </div>
-      ${shown.body}
+      ${errorNotice(found.error)}
+      ${found.answer ? details(found.answer, context.session) : nothing}
+      ${found.answer || found.error ? nothing : loading()}
     </dialog>`;
-  return { open, render };
 }
 
 /**
@@ -63,19 +51,19 @@ function details(event, session) {
   const schema = schemaId ? html`, <a href=${link('schemas', { type, id: schemaId })}>schema ${schemaId}</a>` : nothing;
   return html`
     <div class="heading">
-      <span>Version ${event.version} of ${streamLink(event)}</span>
+      <span><a href=${eventAddress(event)} title="The address of this event">Version ${event.version}</a> of ${streamLink(event)}</span>
       <a class="button" href=${causesAddress(event)}>Why did this happen?</a>
     </div>
     ${data(event)} ${content('Metadata', event.metadata)}
     ${facts([
       ['Id', id],
       ['Tags', event.tags.length ? event.tags.map((tag) => badge(tag)) : '–'],
-      ['Committed', event.committed ?? '–'],
-      ['Created', event.created],
+      ['Committed', event.committed ? exactTime(event.committed) : '–'],
+      ['Happened', exactTime(event.created)],
       ['Position', `partition ${partition}, sequence ${sequence}`],
       ['Ordinal', event.ordinal],
       ['Content type', html`${event.contentType || 'application/json'}${schema}`],
-      ['Partition key', partitionKey],
+      ['Partition key', visibleName(partitionKey)],
     ])}
     ${session.mayOperate ? html`<a href=${link('operations', { operation: 'skip', partition, sequence })}>Skip this event…</a>` : nothing}
     ${session.mayErase ? html`<p><a href=${link('erasure', { by: 'event', id, partitionKey })}>Erase this event…</a></p>` : nothing}`;

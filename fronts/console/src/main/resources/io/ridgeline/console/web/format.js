@@ -9,23 +9,35 @@ export const compact = (value) => value.toLocaleString('en', { notation: 'compac
 export const partitionName = (number) => (number === SYSTEM_PARTITION ? 'system' : String(number));
 export const sentence = (text) => text.charAt(0).toUpperCase() + text.slice(1);
 
-/** Returns the name of a stream or key with a mark for each space at its end. */
-export const visibleName = (name) => name.replace(/\s+$/, (spaces) => '␣'.repeat(spaces.length));
+/** Returns a name with a mark for each space at its ends. */
+export const visibleName = (name) => name.replace(/^\s+|(?<!\s)\s+$/g, (spaces) => '␣'.repeat(spaces.length));
+
+/** The zone of all times on the page. */
+export const ZONE = Intl.DateTimeFormat().resolvedOptions().timeZone;
 
 /** Returns the local time as 2026-12-24 18:00:00, which is the format of this locale. */
 export const time = (instant) => new Date(instant).toLocaleString('sv');
 
-/** Returns the last instant of a local day, minute or second such as 2026-12-24 18:00, and any other text unchanged. */
-export const endOfTime = (text) => localInstant(text, '23:59', ':59')?.replace('.000Z', '.999999Z') ?? text;
+/** Returns the local time of an instant from a node, with its fraction of a second. */
+export const exactTime = (instant) => time(instant) + (instant.match(/\.\d+/)?.[0] ?? '');
+
+/** Returns a node's text with local times. They stand alone, or after "at". */
+export const withLocalTimes = (text) => text.replace(/(?<=^| at )\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z(?![\w-])/g, (instant) => time(instant));
+
+/**
+ * Returns the last instant of a day, minute or second such as 2026-12-24 18:00, and any other text unchanged.
+ * The zone is empty for that of the page, or Z for UTC.
+ */
+export const endOfTime = (text, zone = '') => instantOf(text, '23:59', ':59', zone)?.replace('.000Z', '.999999Z') ?? text;
 
 /** Returns the first instant of such a day, minute or second. */
-export const startOfTime = (text) => localInstant(text, '00:00', ':00') ?? text;
+export const startOfTime = (text, zone = '') => instantOf(text, '00:00', ':00', zone) ?? text;
 
-function localInstant(text, defaultMinute, defaultSecond) {
+function instantOf(text, defaultMinute, defaultSecond, zone) {
   const [, day, minute = defaultMinute, second = defaultSecond] = text.trim().match(/^(\d{4}-\d\d-\d\d)(?:[ T](\d\d:\d\d)(:\d\d)?)?$/) ?? [];
-  const instant = new Date(`${day}T${minute}${second}`);
+  const instant = new Date(`${day}T${minute}${second}${zone}`);
   // Browsers take February 30 for a day in March.
-  return day && time(instant).startsWith(day) ? instant.toISOString() : null;
+  return day && (zone ? instant.toJSON() : time(instant))?.startsWith(day) ? instant.toISOString() : null;
 }
 
 export function duration(seconds) {

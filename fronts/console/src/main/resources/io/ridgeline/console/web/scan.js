@@ -2,6 +2,7 @@
 import { html, nothing } from './template.js';
 import { ask } from './api.js';
 import { counted, time } from './format.js';
+import { isTrusted, markAnswered } from './freshness.js';
 import { errorNotice } from './widgets.js';
 
 /** @import { Context, Failure } from './types.js' */
@@ -17,9 +18,16 @@ export const ITEMS_PER_RUN = 50;
  * @property {number} scanned
  * @property {number} undecoded
  * @property {string | null} reached the commit time of the last event that was scanned
+ * @property {number} [at]
+ * @property {string} [doubt]
  * @property {Failure} [error]
  * @property {() => Promise<void>} run
  * @property {() => void} stop
+ */
+
+/**
+ * @template T
+ * @typedef {{items: T[], scanned: number, undecoded?: number, reached: string | null, next: Record<string, string> | null}} Step
  */
 
 /**
@@ -30,25 +38,43 @@ export const ITEMS_PER_RUN = 50;
  * @param {() => Record<string, string>} options.parameters is called for each step
  * @param {(item: T) => boolean} options.add takes an item, and tells whether it is new
  * @param {number} [options.itemsMax] ends the scan for good
- * @param {Pick<Context, 'signal' | 'update'>} context
+ * @param {() => Record<string, string> | null} [options.again] returns the start of a further pass, once one has ended
+ * @param {Context} context
  * @returns {Scan}
  */
-export function startScan(name, { parameters, add, itemsMax = 1000 }, { signal, update }) {
+export function startScan(name, { parameters, add, itemsMax = 1000, again = () => null }, { signal, update, track, memory }) {
   let stopper = new AbortController();
   /** @type {Record<string, string> | null} */
   let next = {};
   /** @type {Scan} */
   const scan = { state: 'paused', found: 0, scanned: 0, undecoded: 0, reached: null, run, stop: () => stopper.abort() };
 
-  async function step() {
-    const answer = await ask(name, { ...parameters(), ...next }, AbortSignal.any([signal, stopper.signal]));
+  track(name, scan);
+  const remembered = /** @type {{answers: Step<T>[], at?: number, doubt?: string}} */ (memory.get(name) ?? { answers: [] });
+  memory.set(name, remembered);
+
+  /** @param {Step<T>} answer */
+  function take(answer) {
     for (const item of answer.items) {
       if (add(item)) scan.found++;
     }
     scan.scanned += answer.scanned;
     scan.undecoded += answer.undecoded ?? 0;
     scan.reached = answer.reached ?? scan.reached;
-    next = answer.next;
+    next = answer.next ?? again();
+  }
+
+  async function step() {
+    const answer = await ask(name, { ...parameters(), ...next }, AbortSignal.any([signal, stopper.signal]));
+    take(answer);
+    markAnswered(scan);
+    remembered.answers.push(answer);
+    Object.assign(remembered, { at: scan.at, doubt: scan.doubt });
+  }
+
+  function pause() {
+    if (!next) scan.state = 'complete';
+    else scan.state = scan.found < itemsMax ? 'paused' : 'full';
   }
 
   async function run() {
@@ -62,16 +88,22 @@ export function startScan(name, { parameters, add, itemsMax = 1000 }, { signal, 
         update();
         await step();
       }
-      if (!next) scan.state = 'complete';
-      else scan.state = scan.found < itemsMax ? 'paused' : 'full';
+      pause();
     } catch (error) {
       scan.state = 'stopped';
-      if (!stopper.signal.aborted) scan.error = /** @type {Failure} */ (error);
+      if (stopper.signal.aborted) scan.at ??= Date.now();
+      else scan.error = /** @type {Failure} */ (error);
     }
     update();
   }
 
-  run();
+  if (remembered.at) {
+    remembered.answers.forEach(take);
+    Object.assign(scan, { at: remembered.at, doubt: remembered.doubt });
+    pause();
+  } else {
+    run();
+  }
   return scan;
 }
 
@@ -89,6 +121,7 @@ export const undecodedNote = (events) =>
  */
 export function scanProgress(scan, noun, direction) {
   const { state, found, scanned, reached, undecoded } = scan;
+  if (scan.error && !scan.at) return errorNotice(scan.error);
   const isForward = direction === 'forward';
   let extent = reached ? `, ${isForward ? 'up' : 'back'} to ${time(reached)}` : '';
   if (state === 'complete') extent = isForward ? ', up to the newest' : ', back to the oldest';
@@ -98,8 +131,8 @@ export function scanProgress(scan, noun, direction) {
     <div id="scan" class="heading">
       <span>
         ${isRunning ? html`<progress aria-label="Searching"></progress>` : nothing}
-        <strong role="status">${STATES[state]}</strong>
-        ${counted(found, noun)} in ${counted(scanned, isForward ? 'later event' : 'event')}${extent}.
+        <strong role="status">${state === 'complete' && !isTrusted() ? 'There may be more.' : STATES[state]}</strong>
+        ${counted(found, noun)} in ${counted(scanned, 'event')}${extent}.
         ${undecodedNote(undecoded)}
       </span>
       ${state === 'complete' || state === 'full' ? nothing : html`

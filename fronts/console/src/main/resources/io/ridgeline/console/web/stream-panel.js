@@ -2,8 +2,8 @@
 import { html, nothing } from './template.js';
 import { load } from './api.js';
 import { content } from './content.js';
-import { count, counted } from './format.js';
-import { badge, errorNotice, facts, link, placeholder } from './widgets.js';
+import { count, counted, visibleName } from './format.js';
+import { badge, errorNotice, facts, link, loading } from './widgets.js';
 import { timersOfStream } from './views/timers.js';
 
 /** @import { Content, Context, Loaded } from './types.js' */
@@ -32,12 +32,12 @@ export function streamPanel(context) {
   return () => html`
     <aside id="stream" class="card" aria-label="Stream">
       <div class="heading">
-        <h2>${stream} ${found.answer?.isDeleted ? badge('deleted', 'critical') : nothing}</h2>
+        <h2>${visibleName(stream)} ${found.answer?.isDeleted ? badge('deleted', 'critical') : nothing}</h2>
         ${session.mayWrite && found.answer?.isDeleted === false ? html`<a class="button" href=${link('append', { stream, key })}>Append…</a>` : nothing}
       </div>
       ${errorNotice(found.error)}
       ${found.answer ? details(found.answer) : nothing}
-      ${found.answer || found.error ? nothing : placeholder('Loading…')}
+      ${found.answer || found.error ? nothing : loading()}
       ${timers()}
     </aside>`;
 }

@@ -8,8 +8,23 @@
  * @property {boolean} mayErase
  * @property {string[]} prefixes those of the user's streams; none for all streams
  */
-/** @typedef {{parameters: Record<string, string>, session: Session, update: () => void, signal: AbortSignal}} Context */
-/** @typedef {Error & {code?: string, outcome?: string}} Failure */
+/**
+ * @typedef {object} Context
+ * @property {Record<string, string>} parameters
+ * @property {Session} session
+ * @property {() => void} update
+ * @property {AbortSignal} signal
+ * @property {(name: string, source: Source) => void} track lets a request count for the state of the view
+ * @property {Map<string, object>} memory the loaded pages, which are still there when the user comes back
+ */
+/** @typedef {Error & {code?: string, outcome?: string, key?: string | null}} Failure */
+/**
+ * @typedef {object} Source
+ * @property {number} [at] the time of its data
+ * @property {number} [pauseMillis] the interval of a request that is repeated
+ * @property {string} [doubt] the reason why its data may be incomplete
+ * @property {Failure} [error]
+ */
 /** @typedef {{size: number, base64: string}} Content */
 /**
  * @typedef {object} EventRow
@@ -21,6 +36,7 @@
  * @property {number} partition
  * @property {number} sequence
  * @property {string} ordinal
+ * @property {'erased' | 'skipped' | null} removed
  * @property {string} created
  * @property {string | null} committed
  * @property {string[]} tags

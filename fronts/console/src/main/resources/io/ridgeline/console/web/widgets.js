@@ -1,6 +1,7 @@
 // Parts that several views share. lit-html inserts all values as text, never as markup.
 import { html, nothing } from './template.js';
-import { sentence } from './format.js';
+import { sentence, visibleName } from './format.js';
+import { isTrusted } from './freshness.js';
 
 /** Returns the address of a view, without empty parameters. */
 export function link(view, parameters = {}) {
@@ -14,16 +15,17 @@ export const onSubmit = (action) => (event) => {
   action(Object.fromEntries(new FormData(event.target, event.submitter)));
 };
 
-/** Returns a listener for `submit` that opens a view with the values of the form, even if they are unchanged. */
-export const submitTo = (view) =>
-  onSubmit((values) => {
-    const address = link(view, values);
-    if (location.hash === address) dispatchEvent(new Event('hashchange'));
-    else location.hash = address;
-  });
+/** Opens a view afresh, even if its address is the present one. */
+export function open(address) {
+  if (location.hash === address) dispatchEvent(new Event('reload-view'));
+  else location.hash = address;
+}
+
+/** Returns a listener for `submit` that opens a view with the values of the form. */
+export const submitTo = (view) => onSubmit((values) => open(link(view, values)));
 
 export const field = (label, name, value = '', placeholder = '') => html`
-  <label>${label}
+  <label><span>${label} ${value === value.trim() ? nothing : html`<code>${visibleName(value)}</code>`}</span>
     <input name=${name} value=${value} placeholder=${placeholder} autocomplete="off" autocapitalize="off" spellcheck="false">
   </label>`;
 
@@ -38,20 +40,19 @@ export const input = ({ name, label, hint, list, isFlag, isOptional }, value) =>
       <input name=${name} value=${value} placeholder=${hint} list=${list ?? nothing} ?required=${!isOptional} autocomplete="off" autocapitalize="off">
     </label>`;
 
-/** Shows the button that executes an operation after its dry run. */
-export const confirmation = ({ title, isFinal }, execute) => html`
-  <form @submit=${onSubmit(execute)}>
-    ${isFinal ? html`<label class="flag"><input id="understood" type="checkbox" required>I understand that this cannot be undone.</label>` : nothing}
-    <button id="execute" class=${isFinal ? 'danger' : 'primary'}>${title}</button>
-  </form>`;
+/** The tone is good, done, warning, critical or empty. Good is a claim about the present, which only current data supports. */
+export const badge = (text, tone = '') =>
+  tone === 'good' && !isTrusted() ? html`<span class="badge">unknown</span>` : html`<span class="badge ${tone}">${text}</span>`;
 
-/** The tone is good, warning, critical or empty. */
-export const badge = (text, tone = '') => html`<span class="badge ${tone}">${text}</span>`;
+/** Returns a statement that something is empty or well, unless the data is not current. */
+export const claim = (text) => (isTrusted() ? text : 'Not known.');
 
 export const placeholder = (text) => html`<p class="placeholder">${text}</p>`;
 
-export const errorNotice = (error) =>
-  error ? html`<p class="notice critical" role="alert"><code>${error.code}</code> ${sentence(error.message)}</p>` : nothing;
+export const loading = () => placeholder(claim('Loading…'));
+
+export const errorNotice = (error, tone = 'critical') =>
+  error ? html`<p class="notice ${tone}" role="alert"><code>${error.code}</code> ${sentence(error.message)}</p>` : nothing;
 
 /** Tells why the result of `poll` is missing or incomplete. */
 export function pollNotice({ answer, error }) {
@@ -62,8 +63,8 @@ export function pollNotice({ answer, error }) {
 
 /** Each column is [heading, function of a row, optional class]. */
 export function table(name, columns, rows, textIfEmpty = '') {
-  if (!rows) return placeholder('Loading…');
-  if (!rows.length) return textIfEmpty ? placeholder(textIfEmpty) : nothing;
+  if (!rows) return loading();
+  if (!rows.length) return textIfEmpty ? placeholder(claim(textIfEmpty)) : nothing;
   return html`
     <div class="scroll" role="region" aria-label=${name} tabindex="0">
       <table>
@@ -76,12 +77,13 @@ export function table(name, columns, rows, textIfEmpty = '') {
 }
 
 /** Shows the result of `search`. */
-export const searchResults = (name, columns, { items, next, busy, error, more }) => html`
+export const searchResults = (name, columns, { items, next, at, busy, error, more }) => html`
   ${errorNotice(error)}
-  <section class="card">
-    ${table(name, columns, items, `No ${name.toLowerCase()} found${next ? ' so far' : ''}.`)}
-    ${next ? html`<p class="more"><button @click=${more}>${busy ? 'Searching…' : 'Load more'}</button></p>` : nothing}
-  </section>`;
+  ${error && !at ? nothing : html`
+    <section class="card">
+      ${table(name, columns, at && items, `No ${name.toLowerCase()} found${next ? ' so far' : ''}.`)}
+      ${next && at ? html`<p class="more"><button @click=${more}>${busy ? 'Searching…' : 'Load more'}</button></p>` : nothing}
+    </section>`}`;
 
 /** Each fact is [name, value, optional tone]. */
 export const facts = (list) => html`

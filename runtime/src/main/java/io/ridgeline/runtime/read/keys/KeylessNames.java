@@ -111,6 +111,9 @@ public final class KeylessNames {
                                                                 + String.join("' and '", visible)
                                                                 + "'"))
                         .with("stream", stream);
-        return visible.isEmpty() ? refusal : refusal.with("partition_key", visible.getFirst());
+        return visible.isEmpty()
+                ? refusal
+                : refusal.with("partition_key", visible.getFirst())
+                        .with("keys", Integer.toString(visible.size()));
     }
 }

@@ -2,6 +2,7 @@
 import { html } from '../template.js';
 import { ask } from '../api.js';
 import { eventAddress } from '../event-links.js';
+import { visibleName } from '../format.js';
 import { textArea } from '../forms.js';
 import { errorNotice, input, onSubmit } from '../widgets.js';
 
@@ -49,13 +50,13 @@ export function append({ parameters, update }) {
     const { busy, appended, error, mayBeStored } = run;
     if (busy) return html`<p class="notice">Appending…</p>`;
     if (!appended) {
-      return html`${errorNotice(error)}
+      return html`${errorNotice(error, mayBeStored ? 'warning' : 'critical')}
         ${mayBeStored ? html`<p>The event may be stored. Append it again unchanged: it is never stored twice.</p>` : ''}`;
     }
-    const event = html`<a href=${eventAddress(appended)}>version ${appended.version} of ${appended.stream}</a>`;
+    const event = html`<a href=${eventAddress(appended)}>version ${appended.version} of ${visibleName(appended.stream)}</a>`;
     return appended.isDuplicate
       ? html`<p class="notice">This event is already stored as ${event}. Change a value to append another one.</p>`
-      : html`<p class="notice good">Appended as ${event}.</p>`;
+      : html`<p class="notice done">Appended as ${event}.</p>`;
   }
 
   return () => html`

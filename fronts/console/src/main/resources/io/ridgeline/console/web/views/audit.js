@@ -1,11 +1,11 @@
 // The latest audit records of all nodes.
 import { html, nothing } from '../template.js';
 import { poll } from '../api.js';
-import { sentence, time } from '../format.js';
+import { sentence, time, withLocalTimes } from '../format.js';
 import { badge, field, pollNotice, submitTo, table } from '../widgets.js';
 
 const request = ({ fields, message, isCut, request: text }) => html`
-  <div class="request">${Object.entries(fields).map(([name, value]) => html`<span><small>${name}</small> ${value}</span>`)}</div>
+  <div class="request">${Object.entries(fields).map(([name, value]) => html`<span><small>${name}</small> ${withLocalTimes(value)}</span>`)}</div>
   ${isCut ? html`<p>${badge('cut off', 'warning')} <small>The record has only the first 1,000 characters of the request.</small></p>` : nothing}
   ${message && html`<small>${sentence(message)}</small>`}
   ${text ? html`<details class="recorded"><summary>As recorded</summary><code>${text}</code></details>` : nothing}`;
@@ -15,7 +15,7 @@ const COLUMNS = [
   ['User', (each) => html`${each.user} <small>${each.clientAddress}</small>`],
   ['Node', (each) => each.node],
   ['Operation', (each) => sentence(each.operation.replace(/(?<=.)[A-Z]/g, (letter) => ` ${letter}`).toLowerCase())],
-  ['Result', (each) => badge(each.result, each.result === 'OK' ? 'good' : 'warning')],
+  ['Result', (each) => badge(each.result, each.result === 'OK' ? 'done' : 'warning')],
   ['Request', request, 'wide'],
 ];
 

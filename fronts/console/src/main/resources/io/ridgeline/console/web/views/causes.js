@@ -1,11 +1,10 @@
 // Why an event has happened: its causes and effects as a tree, and the consumer groups that get it.
 import { html, nothing } from '../template.js';
 import { load } from '../api.js';
-import { eventDialog } from '../event-dialog.js';
-import { causesAddress, eventAddress, streamLink } from '../event-links.js';
+import { causesAddress, eventAddress, eventButton, streamLink, typeOf } from '../event-links.js';
 import { count, counted, sentence, time } from '../format.js';
 import { scanProgress, startScan } from '../scan.js';
-import { badge, errorNotice, link, placeholder, table } from '../widgets.js';
+import { badge, errorNotice, link, loading, placeholder, table } from '../widgets.js';
 
 /** @import { Column, Context, EventRow, Loaded } from '../types.js' */
 /** @typedef {{event: EventRow, causes: EventRow[], gap: string, correlationId: string, traceparent: string}} Origin */
@@ -23,7 +22,7 @@ const KINDS = {
 };
 
 /** @type {Record<string, string>} */
-const TONES = { PASSED: 'good', PARKED: 'critical', BLOCKED: 'warning' };
+const TONES = { PASSED: 'done', PARKED: 'critical', BLOCKED: 'warning' };
 
 /** @type {Record<string, string>} */
 const OBSTACLES = { NO_MEMBERS: ' It has no members.', PAUSED: ' It is paused.', STOPPED: ' It has stopped.' };
@@ -51,13 +50,12 @@ function explanation({ state, groupState, parked }) {
 export function causes(context) {
   const { stream, key = '', version } = context.parameters;
   const place = { stream, key, version };
-  const dialog = eventDialog(context);
   /** @type {ReturnType<typeof findEffects> | undefined} */
   let effects;
   /** @type {Loaded<{items?: Progress[], total?: number, kind?: string}>} */
   let groups = {};
   /** @type {Loaded<Origin>} */
-  const origin = load('causes', place, { signal: context.signal, update: onLoaded });
+  const origin = load('causes', place, { ...context, update: onLoaded });
 
   function onLoaded() {
     if (origin.answer) {
@@ -89,12 +87,11 @@ export function causes(context) {
    * @returns {object}
    */
   function item({ event, effects: children }) {
-    const { type, partition, sequence } = event;
     const isCurrent = event === origin.answer?.event;
     return html`
       <li>
         <div class="event" aria-current=${isCurrent ? 'true' : nothing}>
-          <button class="link" @click=${() => dialog.open(type, { partition, sequence })}>${type}</button>
+          ${eventButton(event)}
           <span>${streamLink(event)} <small>version ${event.version} · ${time(event.committed ?? event.created)}</small></span>
           <code>${event.preview}</code>
           ${isCurrent ? badge('this event') : html`<a href=${causesAddress(event)} title="Show the effects and the groups of this event">Select</a>`}
@@ -104,37 +101,31 @@ export function causes(context) {
   }
 
   return () => {
-    if (!origin.answer || !effects) return origin.error ? errorNotice(origin.error) : placeholder('Loading…');
+    if (!origin.answer || !effects) return origin.error ? errorNotice(origin.error) : loading();
     const { event, causes: chain, gap } = origin.answer;
     const root = chain.reduceRight((effect, cause) => ({ event: cause, effects: [effect] }), effects.root);
     return html`
       <section id="causes" class="card">
-        <div class="heading"><h2>Causes and effects of ${event.type}</h2>${identifiers(origin.answer)}</div>
+        <div class="heading"><h2>Causes and effects of ${typeOf(event)}</h2>${identifiers(origin.answer)}</div>
         ${gap ? html`<p class="notice warning">${sentence(gap)}.</p>` : nothing}
         ${gap || chain.length ? nothing : html`<p><small>This event names no cause: its metadata has no <code>$causationId</code>.</small></p>`}
         <ul class="tree">${item(root)}</ul>
         ${scanProgress(effects.scan, 'effect', 'forward')}
-        ${orderNotice(event)}
       </section>
       <section id="progress" class="card">
         <div class="heading"><h2>Consumer groups</h2><button @click=${refreshGroups}>Refresh</button></div>
         ${groupStates()}
       </section>
       ${context.session.prefixes.length ? html`
-        <small>You see only your own streams and groups. An effect is missing if an event that leads to it is in another stream.</small>` : nothing}
-      ${dialog.render()}`;
+        <small>You see only your own streams and groups. An effect is missing if an event that leads to it is in another stream.</small>` : nothing}`;
   };
 }
 
 /**
- * Warns if the effects of an event can lie before it in the cluster order, where the scan does not look.
+ * Tells whether the effects of an event can lie before it in the cluster order, as after an import.
  * @param {EventRow} event
  */
-function orderNotice({ created, committed }) {
-  if (committed && Date.parse(committed) - Date.parse(created) <= SAME_TIME_MILLIS) return nothing;
-  const reason = committed ? 'was stored later than it was created, as by an import' : 'has no commit time';
-  return html`<p class="notice warning">Effects may be missing. This event ${reason}, so some can lie before it, and only later events are searched.</p>`;
-}
+const mayFollowEffects = ({ created, committed }) => !committed || Date.parse(committed) - Date.parse(created) > SAME_TIME_MILLIS;
 
 /**
  * Starts to grow the tree of the effects of an event.
@@ -145,9 +136,21 @@ function findEffects(event, context) {
   /** @type {Branch} */
   const root = { event, effects: [] };
   const branches = new Map([[event.id, root]]);
+  const found = new Set([`${event.partition}.${event.sequence}`]);
+  let foundBeforePass = 0;
+
+  /** An effect can precede its cause, so the scan begins again at the oldest event until a pass finds nothing new. */
+  function again() {
+    const isSettled = !mayFollowEffects(event) || found.size === foundBeforePass;
+    foundBeforePass = found.size;
+    return isSettled ? null : { after: '-1' };
+  }
 
   /** @param {EventRow & {cause: string}} effect */
   function add(effect) {
+    const place = `${effect.partition}.${effect.sequence}`;
+    if (found.has(place)) return false;
+    found.add(place);
     const branch = { event: effect, effects: [] };
     branches.get(effect.cause)?.effects.push(branch);
     // Ids are unique only within a partition key.
@@ -156,7 +159,7 @@ function findEffects(event, context) {
   }
 
   const parameters = () => ({ after: event.ordinal, ids: [...branches.keys()].join() });
-  return { root, scan: startScan('effects', { parameters, add, itemsMax: EFFECTS_MAX }, context) };
+  return { root, scan: startScan('effects', { parameters, add, again, itemsMax: EFFECTS_MAX }, context) };
 }
 
 /** @param {Origin} origin */

@@ -1,21 +1,22 @@
 // Erasing events after a dry run, and the receipt. The selection stays out of the address, since a tag can be personal.
 import { html, nothing } from '../template.js';
-import { ask, poll } from '../api.js';
-import { counted, partitionName, sentence, time } from '../format.js';
-import { badge, confirmation, errorNotice, input, link, onSubmit, table } from '../widgets.js';
+import { actions, list } from '../action.js';
+import { poll } from '../api.js';
+import { counted, partitionName, sentence, time, visibleName } from '../format.js';
+import { badge, errorNotice, input, link, onSubmit, table } from '../widgets.js';
 
+/** @import { Result as ActionResult, Run } from '../action.js' */
+/** @import { Context } from '../types.js' */
 /**
  * @typedef {{ node: string, state: keyof typeof STATES, storage: string | null, pendingPartitions: number[] }} NodeState
  * @typedef {{ time: string, finished: boolean, nodes: NodeState[], outOfReach: string[] }} Receipt
- * @typedef {{ dryRun: boolean, events: number, streams: number, exampleStreams: string[], partlyErasedStreams?: string[], lowerBound: boolean }} Result
- * @typedef {Record<string, string | boolean>} Values
- * @typedef {{ request?: Values, busy?: boolean, error?: Error, result?: Result }} Run
+ * @typedef {ActionResult & { events: number, streams: number, exampleStreams: string[], partlyErasedStreams?: string[], lowerBound: boolean }} Result
  */
 
 const ONE_KEY = { name: 'partitionKey', label: 'Partition key', hint: 'all keys', isOptional: true };
 
 const SELECTIONS = [
-  { id: 'stream', title: 'By stream', fields: [{ name: 'stream', label: 'Stream' }, { ...ONE_KEY, hint: 'the stream' }] },
+  { id: 'stream', title: 'By stream', fields: [{ name: 'stream', label: 'Stream' }, { ...ONE_KEY, hint: 'that of the stream' }] },
   { id: 'key', title: 'By partition key', fields: [{ name: 'key', label: 'Partition key' }] },
   { id: 'tag', title: 'By tag', fields: [{ name: 'tagKey', label: 'Key of the tag' }, { name: 'tagValue', label: 'Value' }, ONE_KEY] },
   { id: 'event', title: 'By id', fields: [{ name: 'id', label: 'Event id' }, ONE_KEY] },
@@ -37,14 +38,12 @@ const COLUMNS = [
   ['Meaning', (each) => STATES[each.state][1], 'wide'],
 ];
 
-/**
- * @param {{ parameters: Record<string, string>, session: { mayErase: boolean }, signal: AbortSignal, update: () => void }} context
- */
-export function erasure({ parameters, session, signal, update }) {
+/** @param {Context} context */
+export function erasure(context) {
+  const { parameters, session, signal } = context;
   const selection = SELECTIONS.find(({ id }) => id === parameters.by) ?? SELECTIONS[0];
-  /** @type {Run} */
-  let run = {};
   let receipt = {};
+  let isErasureInDoubt = false;
   /** @type {AbortController | undefined} */
   let polling;
 
@@ -52,28 +51,35 @@ export function erasure({ parameters, session, signal, update }) {
   function watchReceipt() {
     polling?.abort();
     polling = new AbortController();
-    receipt = poll('receipt', {}, 3000, { signal: AbortSignal.any([signal, polling.signal]), update });
+    receipt = poll('receipt', {}, 3000, { ...context, signal: AbortSignal.any([signal, polling.signal]) });
   }
 
-  /** @param {Values} request */
-  async function send(request) {
-    run = { request, busy: true };
-    update();
-    run = await ask('erase', request).then((result) => ({ request, result }), (error) => ({ request, error }));
-    if (request.execute) watchReceipt();
-    update();
-    document.getElementById('outcome')?.focus();
+  /** @param {Run<Result>} ended */
+  function onEnded({ request, error }) {
+    if (request?.execute) {
+      isErasureInDoubt = Boolean(error);
+      watchReceipt();
+    } else if (error?.key && !request?.partitionKey) {
+      useKey(error.key);
+    }
   }
 
-  /** @param {Values} values */
-  const dryRun = (values) => send({ ...values, by: selection.id });
-  const execute = () => send({ ...run.request, execute: true });
-  const mayExecute = () => run.result?.dryRun && (run.result.events || run.result.lowerBound);
-
-  function discardDryRun() {
-    run = {};
-    update();
+  /**
+   * Repeats the dry run of a stream under the key that it has.
+   * @param {string} key
+   */
+  function useKey(key) {
+    setTimeout(() => {
+      const field = document.querySelector('[name=partitionKey]');
+      if (signal.aborted || !(field instanceof HTMLInputElement)) return;
+      field.value = key;
+      field.form?.requestSubmit();
+    });
   }
+
+  const action = actions('erase', context, onEnded);
+  /** @param {Record<string, string>} values */
+  const dryRun = (values) => action.send({ ...values, by: selection.id });
 
   const form = () => html`
     <div class="operations">
@@ -85,37 +91,31 @@ export function erasure({ parameters, session, signal, update }) {
       <section class="card">
         <h2>Erase events ${selection.title.toLowerCase()}</h2>
         <p>Destroys the data, metadata and tags of events on all replicas. Readers get placeholders instead. To free space, trim.</p>
-        <form @submit=${onSubmit(dryRun)} @input=${discardDryRun}>
-          <fieldset ?disabled=${run.busy}>
+        <form @submit=${onSubmit(dryRun)} @input=${action.discard}>
+          <fieldset ?disabled=${action.run.busy}>
             ${selection.fields.map((each) => input(each, selection.id === 'event' ? parameters[each.name] : ''))}
-            <button id="dry-run" class=${run.result ? '' : 'primary'}>Dry run</button>
+            <button id="dry-run" class=${action.run.result ? '' : 'primary'}>Dry run</button>
           </fieldset>
         </form>
-        <div id="outcome" tabindex="-1" aria-live="polite">
-          ${outcome(run)}
-          ${mayExecute() ? confirmation({ title: 'Erase', isFinal: true }, execute) : nothing}
-        </div>
+        ${action.outcome({ title: 'Erase', isFinal: true, ifLost: 'Repeat it to erase whatever is left.', describe })}
       </section>
     </div>`;
 
   watchReceipt();
-  return () => html`${session.mayErase ? form() : nothing} ${receiptCard(receipt)}`;
+  // The receipt knows nothing of an erasure that has not reached the cluster.
+  const hasReceipt = () => !isErasureInDoubt && !(action.run.busy && action.run.request?.execute);
+  return () => html`${session.mayErase ? form() : nothing} ${hasReceipt() ? receiptCard(receipt) : nothing}`;
 }
 
-/** @param {Run} run */
-function outcome({ request, busy, error, result }) {
-  if (busy) return html`<p class="notice">Running…</p>`;
-  if (error) return html`${errorNotice(error)} ${request?.execute ? html`<p>Some events may be erased. Repeat it for the rest.</p>` : nothing}`;
-  if (!result) return nothing;
-  const { dryRun, events, streams, exampleStreams, partlyErasedStreams, lowerBound } = result;
-  const amount = `${lowerBound ? 'At least ' : ''}${counted(events, 'event')} in ${counted(streams, 'stream')}`;
+/** @param {Result} result */
+function describe({ dryRun, changes, events, streams, exampleStreams, partlyErasedStreams, lowerBound }) {
+  if (!changes) return 'Nothing matches, or it is erased already.';
+  const amount = `${lowerBound ? 'At least ' : ''}${counted(events, 'record')} in ${counted(streams, 'stream')}`;
   return html`
-    <div class="notice ${dryRun ? '' : 'good'}">
-      <h3>${dryRun ? 'Dry run: nothing has changed yet' : 'Done'}</h3>
-      ${amount} ${dryRun ? 'would be erased' : 'erased'}${streams > exampleStreams.length ? ', such as:' : '.'}
-      <ul>${exampleStreams.map((stream) => html`<li>${stream}</li>`)}</ul>
-    </div>
-    ${partlyErasedStreams ? html`<p>Left partly erased, so that their states fail to load unless the application allows that: ${partlyErasedStreams.join(', ')}</p>` : nothing}
+    ${amount} ${dryRun ? 'would be erased' : 'erased'}${streams > exampleStreams.length ? ', such as:' : '.'}
+    ${list(exampleStreams.map(visibleName))}
+    <p><small>Records are the events, and their timers, snapshots and stream metadata.</small></p>
+    ${partlyErasedStreams ? html`<p>Left partly erased, so that their states fail to load unless the application allows that: ${partlyErasedStreams.map(visibleName).join(', ')}</p>` : nothing}
     ${dryRun ? nothing : html`<p>Earlier backups keep them until you run <code>ridgeline backup scrub</code>.</p>`}`;
 }
 

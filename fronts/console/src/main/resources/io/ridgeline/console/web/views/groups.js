@@ -1,10 +1,11 @@
 // The consumer groups, and one of them with its members and parked streams.
 import { html, nothing } from '../template.js';
+import { actions, list as listOf } from '../action.js';
 import { ask, poll } from '../api.js';
-import { eventAddress, streamLink } from '../event-links.js';
+import { eventAddress, streamName } from '../event-links.js';
 import { count, counted, duration, sentence, startOfTime, time } from '../format.js';
 import { STARTS, onInput, startFields } from '../forms.js';
-import { badge, errorNotice, facts, field, link, onSubmit, placeholder, submitTo, table } from '../widgets.js';
+import { badge, errorNotice, facts, field, link, loading, onSubmit, submitTo, table } from '../widgets.js';
 
 /**
  * @typedef {object} Group
@@ -33,9 +34,7 @@ import { badge, errorNotice, facts, field, link, onSubmit, placeholder, submitTo
 /** @typedef {{member: string, node: string | null, share: number, generation: number, eventsInFlight: number, busySeconds: number, handledEvents: number}} Member */
 /** @typedef {{stream: string, partitionKey: string, version: number, attempts: number, parkedAt: string, lastError: string}} Parked */
 /** @typedef {Group & {selects: string, members: Member[], parked: Parked[], nextPage: string}} Details */
-/** @typedef {Record<string, string | number | boolean>} Operation */
-/** @typedef {{dryRun: boolean, steps: string[], token: string}} Result */
-/** @typedef {{request?: Operation, busy?: boolean, result?: Result, error?: Error, reset?: Record<string, string>}} Run */
+/** @import { Request } from '../action.js' */
 /** @import { Column, Context } from '../types.js' */
 
 const POLL_MILLIS = 1000;
@@ -118,56 +117,44 @@ function allGroups(context) {
 
 /** @param {Context} context */
 function oneGroup(context) {
-  const { session, update, parameters: { group, page = '' } } = context;
+  const { session, parameters: { group, page = '' } } = context;
   /** @type {{answer?: Details, error?: Error & {code?: string}}} */
   const found = poll('group', { group, page }, POLL_MILLIS, context);
-  /** @type {Run} */
-  let run = {};
+  /** @type {Record<string, string> | null} the values of the form for a reset, while it is open */
+  let reset = null;
 
-  /** @param {Operation} request */
-  async function send(request) {
-    run = { request, busy: true };
-    update();
-    const ended = await ask('operation', { ...request, group }).then((result) => ({ request, result }), (error) => ({ request, error }));
+  const action = actions('operation', context, async ({ request, result }) => {
+    if (result) reset = null;
     // Shows the effect together with the result, and not at the next poll.
-    if ('result' in ended && request.execute && request.operation !== 'group-delete') found.answer = await ask('group', { group, page }).catch(() => found.answer);
-    run = ended;
-    update();
-    document.getElementById('outcome')?.focus();
-  }
-
-  /** @param {Record<string, string>} values those of the form so far */
-  function askForReset(values) {
-    run = { reset: values };
-    update();
-  }
-
-  /** @param {Record<string, string>} values */
-  const planReset = ({ from, time: start = '' }) => send({ operation: 'group-reset', from, time: startOfTime(start) });
-
-  const resetForm = () => html`
-    <form id="reset" class="notice" @change=${onInput(askForReset)} @submit=${onSubmit(planReset)}>
-      ${startFields('Reset the group to', run.reset?.from)}
-      <button id="dry-run" class="primary">Dry run</button>
-      <button type="button" @click=${cancel}>Cancel</button>
-    </form>`;
-
-  function cancel() {
-    run = {};
-    update();
-  }
+    if (result && request?.execute && request.operation !== 'group-delete') found.answer = await ask('group', { group, page }).catch(() => found.answer);
+  });
 
   /**
    * @param {string} text
-   * @param {Operation} request
+   * @param {Request} request
    */
-  const button = (text, request) => html`
-    <button name=${request.operation} ?disabled=${run.busy} @click=${() => send(request)}>${text}</button>`;
+  const button = (text, request, isDisabled = false) => action.button(text, { ...request, group }, isDisabled);
+
+  /** @param {Record<string, string> | null} values those of the form so far; null closes it */
+  function askForReset(values) {
+    reset = values;
+    action.discard();
+  }
+
+  /** @param {Record<string, string>} values */
+  const planReset = ({ from, time: start = '' }) => action.send({ operation: 'group-reset', group, from, time: startOfTime(start) });
+
+  const resetForm = () => html`
+    <form id="reset" class="notice" @change=${onInput(askForReset)} @submit=${onSubmit(planReset)}>
+      ${startFields('Reset the group to', reset?.from)}
+      <button id="dry-run" class="primary">Dry run</button>
+      <button type="button" @click=${() => askForReset(null)}>Cancel</button>
+    </form>`;
 
   /**
    * A skip cannot be undone, so it begins with a dry run.
    * @param {string} suffix
-   * @param {Operation} streams
+   * @param {Request} streams
    */
   const unparkButtons = (suffix, streams) => html`
     <div class="actions">
@@ -175,23 +162,26 @@ function oneGroup(context) {
       ${button(`Skip${suffix}…`, { ...streams, operation: 'group-skip' })}
     </div>`;
 
-  /** @param {Details} details */
-  function pauseButton(details) {
-    const action = details.state === 'PAUSED' ? 'resume' : 'pause';
-    return button(sentence(action), { operation: `group-${action}`, execute: true });
+  function outcome() {
+    const { request } = action.run;
+    const title = sentence(String(request?.operation).replace('group-', ''));
+    return action.outcome({ title, isFinal: true, describe: ({ dryRun, steps }) => html`${dryRun ? resetTarget(request) : nothing}${listOf(steps)}` });
   }
 
   const parkedColumns = columnsOfParked(session.mayRead);
   if (session.mayOperate) {
-    parkedColumns.push(['Actions', ({ stream, partitionKey, version }) => unparkButtons('', { stream, key: partitionKey, version })]);
+    parkedColumns.push(['Actions', ({ stream, partitionKey, version }) => unparkButtons('', { stream, key: partitionKey, version }), 'pinned']);
   }
 
   return () => {
-    if (run.request?.operation === 'group-delete' && run.result?.dryRun === false) {
-      return html`<div id="outcome" tabindex="-1">${outcome(run, send, cancel)}</div><a class="button" href=${link('groups')}>All groups</a>`;
+    const { request, result } = action.run;
+    if (request?.operation === 'group-delete' && result?.dryRun === false) {
+      // The group is gone on purpose.
+      context.track('group', { at: Date.now() });
+      return html`${outcome()}<a class="button" href=${link('groups')}>All groups</a>`;
     }
     const details = found.error?.code === 'NOT_FOUND' ? undefined : found.answer;
-    if (!details) return found.error ? errorNotice(found.error) : placeholder('Loading…');
+    if (!details) return html`${found.error ? errorNotice(found.error) : loading()} ${outcome()}`;
     return html`
       ${errorNotice(found.error)}
       <section class="card group-facts">
@@ -200,16 +190,17 @@ function oneGroup(context) {
             ${details.parkedStreams ? badge(counted(details.parkedStreams, `parked ${unitOf(details)}`), 'warning') : nothing}</h2>
           ${session.mayOperate ? html`
             <div class="actions">
-              ${pauseButton(details)}
-              <button name="group-reset" ?disabled=${run.busy} @click=${() => askForReset(run.reset ?? {})}>Reset…</button>
+              ${button('Pause', { operation: 'group-pause', execute: true }, details.state === 'PAUSED')}
+              ${button('Resume', { operation: 'group-resume', execute: true }, details.state !== 'PAUSED')}
+              <button name="group-reset" ?disabled=${action.run.busy} @click=${() => askForReset(reset ?? {})}>Reset…</button>
               ${button('Delete…', { operation: 'group-delete' })}
             </div>` : nothing}
         </div>
         ${summary(details)}
       </section>
       ${obstacles(details).map((text) => html`<p class="notice warning">${text}</p>`)}
-      <div id="outcome" tabindex="-1" aria-live="polite">${outcome(run, send, cancel)}</div>
-      ${run.reset ? resetForm() : nothing}
+      ${outcome()}
+      ${reset ? resetForm() : nothing}
       <section id="parked" class="card">
         <div class="heading">
           <h2>Parked ${unitOf(details)}s <small>${count(details.parkedStreams)} of at most ${count(details.maxParked)}</small></h2>
@@ -243,7 +234,7 @@ function obstacles(details) {
     details.gap && `The group has a gap: ${details.gap}. Accept it with 'ridgeline group resume ${details.group} --accept-gap'.`,
     details.state === 'STOPPED' && 'The group has parked as much as it may. It goes on after a retry or a skip.',
     details.problem && `The leader cannot read events: ${details.problem}.`,
-    details.retryingStreams && `Catching up after a retry or a skip: ${counted(details.retryingStreams, unitOf(details))}.`,
+    details.retryingStreams && `Waiting for the next attempt, or catching up after a retry or a skip: ${counted(details.retryingStreams, unitOf(details))}.`,
   ].filter(Boolean);
 }
 
@@ -261,7 +252,7 @@ function unitOf(group) {
  */
 function columnsOfParked(mayRead) {
   return [
-    ['Stream', (each) => (mayRead ? streamLink(each) : html`${each.stream} ${each.partitionKey === each.stream ? nothing : html`<small>key ${each.partitionKey}</small>`}`)],
+    ['Stream', (each) => streamName(each, mayRead)],
     ['Failed event', (each) => (mayRead ? html`<a href=${eventAddress(each)}>version ${each.version}</a>` : `version ${each.version}`)],
     ['Attempts', (each) => count(each.attempts), 'number'],
     ['Parked at', (each) => time(each.parkedAt)],
@@ -281,34 +272,12 @@ const pageLinks = ({ group, nextPage }, page) => !page && !nextPage ? nothing : 
 
 /**
  * Names the place to which a reset goes.
- * @param {Operation | undefined} request
+ * @param {Request | undefined} request
  */
 function resetTarget(request) {
   if (request?.operation !== 'group-reset') return nothing;
   const from = String(request.from);
   // The node accepts some forms of a time that the browser does not.
-  const when = Number.isNaN(Date.parse(String(request.time))) ? request.time : `${time(request.time)}, local time`;
+  const when = Number.isNaN(Date.parse(String(request.time))) ? request.time : time(request.time);
   return html`<p>The group will be reset to <strong>${from === 'time' ? `the commit time ${when}` : STARTS[from]}</strong>.</p>`;
-}
-
-/**
- * Shows the result of an operation. After a dry run, it asks for a confirmation.
- * @param {Run} run
- * @param {(request: Operation) => void} send
- * @param {() => void} cancel
- */
-function outcome({ request, busy, error, result }, send, cancel) {
-  if (busy) return html`<p class="notice">Running…</p>`;
-  if (!result) return errorNotice(error);
-  const steps = html`<ul>${result.steps.map((text) => html`<li>${text}</li>`)}</ul>`;
-  if (!result.dryRun) return html`<div class="notice good"><h3>Done</h3>${steps}</div>`;
-  return html`
-    <form class="notice" @submit=${onSubmit(() => send({ ...request, execute: true, token: result.token }))}>
-      <div><h3>Dry run: nothing has changed yet</h3>${resetTarget(request)}${steps}</div>
-      <label class="flag"><input id="understood" type="checkbox" required>I understand that this cannot be undone.</label>
-      <div class="actions">
-        <button id="execute" class="danger">${sentence(String(request?.operation).replace('group-', ''))}</button>
-        <button type="button" @click=${cancel}>Cancel</button>
-      </div>
-    </form>`;
 }

@@ -5,7 +5,7 @@ import { startOfTime } from '../format.js';
 import { choice, onInput, startFields, textArea } from '../forms.js';
 import { errorNotice, input, link, onSubmit } from '../widgets.js';
 
-/** @import { Context } from '../types.js' */
+/** @import { Context, Failure } from '../types.js' */
 
 const MODES = {
   exclusive: 'exclusive: one member gets all events, in order',
@@ -18,7 +18,7 @@ const AFFINITIES = { none: 'none: equal shares of the events', stream: 'stream: 
 export function newGroup({ session, signal, update }) {
   /** @type {Record<string, string>} */
   let chosen = {};
-  /** @type {{busy?: boolean, error?: unknown}} */
+  /** @type {{busy?: boolean, error?: Failure}} */
   let run = {};
 
   /** @param {Record<string, string>} values */
@@ -36,7 +36,7 @@ export function newGroup({ session, signal, update }) {
       const { group } = await ask('create-group', { ...values, time: startOfTime(values.time ?? '') });
       if (!signal.aborted) location.hash = link('groups', { group });
     } catch (error) {
-      run = { error };
+      run = { error: /** @type {Failure} */ (error) };
       update();
     }
   }
@@ -64,6 +64,10 @@ export function newGroup({ session, signal, update }) {
       ${session.prefixes.length ? html`<small>The stream or the prefixes must lie within your own: ${session.prefixes.join(', ')}</small>` : nothing}
       <div class="row">${startFields('Begins with', chosen.from)}</div>
       <div><button id="create" class="primary">Create</button> <small>The mode and the selection of events can never change.</small></div>
-      <div id="outcome" aria-live="polite">${run.busy ? html`<p class="notice">Creating…</p>` : errorNotice(run.error)}</div>
+      <div id="outcome" aria-live="polite">${run.busy ? html`<p class="notice">Creating…</p>` : outcome(run.error)}</div>
     </form>`;
 }
+
+/** @param {Failure | undefined} error */
+const outcome = (error) => error?.outcome !== 'UNKNOWN' ? errorNotice(error) : html`
+  ${errorNotice(error, 'warning')} <p>The group may have been created. Look for it among the <a href=${link('groups')}>groups</a>.</p>`;

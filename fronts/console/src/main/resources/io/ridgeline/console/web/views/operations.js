@@ -1,8 +1,8 @@
 // The admin operations. Each can be executed only after a dry run with the same values.
 import { html, nothing } from '../template.js';
-import { ask } from '../api.js';
+import { actions } from '../action.js';
 import { partitionName } from '../format.js';
-import { confirmation, errorNotice, input, link, onSubmit } from '../widgets.js';
+import { input, link, onSubmit } from '../widgets.js';
 
 const PARTITIONS = { name: 'partitions', label: 'Partitions', hint: '0, 3, system or all' };
 const PARTITION = { name: 'partition', label: 'Partition' };
@@ -12,7 +12,8 @@ const REPLICAS = [PARTITIONS, node('On node')];
 
 const OPERATIONS = [
   { group: 'Partitions', id: 'transfer', title: 'Move coordinators',
-    fields: [PARTITIONS, node('To node'), { name: 'force', label: 'Force: do not wait for a coordinator that hangs. Writes can fail.', isFlag: true }],
+    fields: [{ ...node('From node', 'from'), hint: 'any', isOptional: true }, { ...PARTITIONS, hint: '0, 3, system or all; empty for all of that node', isOptional: true }, node('To node'),
+      { name: 'force', label: 'Force: do not wait for a coordinator that hangs. Writes can fail.', isFlag: true }],
     text: 'Makes another replica the coordinator. Writes wait for a moment, but none fails.' },
   { group: 'Partitions', id: 'verify', title: 'Verify and repair', fields: [PARTITIONS],
     text: 'Reads and compares all replicas, and restores damaged entries. The dry run reads everything, too.' },
@@ -55,26 +56,11 @@ const OPERATIONS = [
 
 export function operations({ parameters, cluster, update }) {
   const operation = OPERATIONS.find(({ id }) => id === parameters.operation) ?? OPERATIONS[0];
-  let run = {};
-
-  async function send(request) {
-    run = { request, busy: true };
-    update();
-    run = await ask('operation', request).then((result) => ({ request, result }), (error) => ({ request, error }));
-    update();
-    document.getElementById('outcome')?.focus();
-  }
+  const action = actions('operation', { update });
 
   function dryRun(values) {
     if (values.partitions?.trim() === 'all') values.partitions = cluster.partitions.map((each) => partitionName(each.partition)).join();
-    send({ ...values, operation: operation.id });
-  }
-
-  const execute = () => send({ ...run.request, execute: true, token: run.result.token });
-
-  function discardDryRun() {
-    run = {};
-    update();
+    action.send({ ...values, operation: operation.id });
   }
 
   return () => html`
@@ -83,17 +69,14 @@ export function operations({ parameters, cluster, update }) {
       <section class="card">
         <h2>${operation.title}</h2>
         <p>${operation.text}</p>
-        <form @submit=${onSubmit(dryRun)} @input=${discardDryRun}>
-          <fieldset ?disabled=${run.busy}>
+        <form @submit=${onSubmit(dryRun)} @input=${action.discard}>
+          <fieldset ?disabled=${action.run.busy}>
             ${operation.fields.map((each) => input(each, parameters[each.name]))}
-            <button id="dry-run" class=${run.result ? '' : 'primary'}>Dry run</button>
+            <button id="dry-run" class=${action.run.result ? '' : 'primary'}>Dry run</button>
           </fieldset>
         </form>
         <datalist id="nodes">${cluster.nodes.map(({ name }) => html`<option value=${name}></option>`)}</datalist>
-        <div id="outcome" tabindex="-1" aria-live="polite">
-          ${outcome(run)}
-          ${run.result?.dryRun && run.result.steps.length ? confirmation(operation, execute) : nothing}
-        </div>
+        ${action.outcome(operation)}
       </section>
     </div>`;
 }
@@ -105,14 +88,3 @@ const menu = (current, partitions) => html`
       ${members.map(({ id, title }) => html`
         <a href=${link('operations', { operation: id, partitions })} aria-current=${id === current.id ? 'page' : nothing}>${title}</a>`)}`)}
   </nav>`;
-
-function outcome({ request, busy, error, result }) {
-  if (busy) return html`<p class="notice">Running…</p>`;
-  if (error) return html`${errorNotice(error)} ${request.execute ? html`<p>The audit records show whether it took effect.</p>` : nothing}`;
-  if (!result) return nothing;
-  const list = (heading, tone, items) => !items.length ? nothing : html`
-    <div class="notice ${tone}"><h3>${heading}</h3><ul>${items.map((text) => html`<li>${text}</li>`)}</ul></div>`;
-  return html`
-    ${list('Problems', 'warning', result.problems)}
-    ${result.dryRun ? list('Dry run: nothing has changed yet', '', result.steps) : list('Done', 'good', result.steps)}`;
-}

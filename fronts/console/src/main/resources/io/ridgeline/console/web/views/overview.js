@@ -3,8 +3,9 @@ import { html, nothing } from '../template.js';
 import '../chart.js';
 import { poll } from '../api.js';
 import { isSlowDisk, toneOf } from '../cluster.js';
-import { bytes, compact, count, counted, duration, partitionName, sentence, SYSTEM_PARTITION } from '../format.js';
-import { badge, facts, link, placeholder, pollNotice, table } from '../widgets.js';
+import { bytes, compact, count, counted, duration, partitionName, sentence, SYSTEM_PARTITION, withLocalTimes } from '../format.js';
+import { isTrusted } from '../freshness.js';
+import { badge, facts, link, loading, pollNotice, table } from '../widgets.js';
 
 const PHASES = {
   queue: 'waits for its thread',
@@ -20,7 +21,7 @@ const PHASES = {
 const TITLES = { GROUP_STREAMS_PARKED: 'Failures in a group' };
 const CELLS_MAX = 256;
 
-export const overview = ({ cluster, session }) => () => !cluster.nodes.length ? placeholder('Loading…') : html`
+export const overview = ({ cluster, session }) => () => !cluster.nodes.length ? loading() : html`
   <section id="findings" aria-label="Findings">
     ${cluster.findings.length ? cluster.findings.map((each) => finding(each, cluster)) : allClear(cluster)}
     ${session.warnings.map((text) => html`<p class="notice warning">${sentence(text)}</p>`)}
@@ -49,7 +50,7 @@ export function members(context) {
     <small>Findings, charts, the list of all streams and operations need the role <code>operator</code>.</small>`;
 }
 
-const allClear = ({ nodes }) => html`
+const allClear = ({ nodes }) => !isTrusted() ? nothing : html`
   <p class="notice good"><strong>All is well.</strong> No findings on ${counted(nodes.length, 'node')}.</p>`;
 
 const withCommands = (text) => text.split(/'(ridgeline [^']*)'/).map((part, i) => (i % 2 ? html`<code>${part}</code>` : part));
@@ -61,7 +62,7 @@ function finding(found, cluster) {
     <article class="notice finding ${toneOf([found])}">
       <div>
         <h2>${title}${subject && `: ${subject}`} <code>${found.code}</code> ${found.critical ? badge('critical', 'critical') : nothing}</h2>
-        <p>${sentence(found.message)}.</p>
+        <p>${sentence(withLocalTimes(found.message))}.</p>
         <p><strong>Next step:</strong> ${withCommands(found.nextStep)}</p>
       </div>
       ${shortcut(found, cluster.nodes)}

@@ -1,12 +1,13 @@
 // The processes, and one of their instances with its events, timers and failures.
 import { html, nothing } from '../template.js';
-import { ask, load, poll } from '../api.js';
-import { eventAddress } from '../event-links.js';
+import { actions } from '../action.js';
+import { load, poll } from '../api.js';
+import { eventAddress, typeOf } from '../event-links.js';
 import { sentence, time } from '../format.js';
 import { badge, errorNotice, facts, field, link, submitTo, table } from '../widgets.js';
 
-/** @import { Column, Context, EventRow, Failure, Loaded } from '../types.js' */
-/** @typedef {{key: string | null, step: string, stream: string, attempts: number, parkedAt: string, error: string}} Parked */
+/** @import { Column, Context, EventRow, Loaded } from '../types.js' */
+/** @typedef {{key: string | null, step: string, stream: string, attempts: number, parkedAt: string, lastError: string}} Parked */
 /** @typedef {{process: string, state: string, runners: number, parked: number, lagSeconds: number, problems: string[], failures: Parked[]}} Process */
 /** @typedef {{name: string, type: string, dueAt: string, paused: boolean}} Timer */
 /** @typedef {{state: string, mayRead: boolean, events: EventRow[], hasOlderEvents: boolean, timers: Timer[], failures: Parked[], problems: string[]}} Instance */
@@ -52,32 +53,22 @@ function list(context) {
  * @param {() => void} onRetried
  */
 function failures({ parameters: { process, key = '' }, session, update }, onRetried) {
-  /** @type {{busy?: boolean, error?: Failure, result?: {steps: string[]}}} */
-  let run = {};
-
-  async function retry() {
-    run = { busy: true };
-    update();
-    run = await ask('operation', { operation: 'process-retry', process, key, execute: true }).then((result) => ({ result }), (error) => ({ error }));
-    onRetried();
-    update();
-  }
-
+  const action = actions('operation', { update }, onRetried);
   /** @type {Column<Parked>[]} */
   const columns = [
     ['Instance', (each) => (each.key === null ? `an input in ${each.stream}` : html`<a href=${link('processes', { process, key: each.key })}>${each.key}</a>`)],
     ['Failed step', (each) => each.step],
     ['Attempts', (each) => each.attempts],
     ['Parked at', (each) => time(each.parkedAt)],
-    ['Error', (each) => each.error],
+    ['Error', (each) => each.lastError],
   ];
   /** @param {Parked[]} rows */
   return (rows) => html`
     <section class="card" id="failures">
       <h2>Failures</h2>
-      <div aria-live="polite">${errorNotice(run.error)} ${run.result?.steps.map((text) => html`<p class="notice good">${sentence(text)}.</p>`)}</div>
+      ${action.outcome({ title: 'Retry' })}
       ${table('Failures', columns, rows, 'Nothing is parked.')}
-      ${session.mayOperate && rows.length ? html`<p><button type="button" name="process-retry" ?disabled=${run.busy} @click=${retry}>${key ? 'Retry' : 'Retry all'}</button></p>` : nothing}
+      ${session.mayOperate && rows.length ? html`<p>${action.button(key ? 'Retry' : 'Retry all', { operation: 'process-retry', process, key, execute: true })}</p>` : nothing}
     </section>`;
 }
 
@@ -111,7 +102,7 @@ function instance(context) {
   /** @type {Column<EventRow>[]} */
   const events = [
     ['Time', (each) => time(each.created)],
-    ['Event', (each) => html`<a href=${eventAddress(each)}>${each.type}</a>`],
+    ['Event', (each) => html`<a href=${eventAddress(each)}>${typeOf(each)}</a>`],
     ['Data', (each) => html`<code>${each.preview}</code>`],
   ];
   /** @type {Column<Timer>[]} */

@@ -1,6 +1,6 @@
 // The streams that were appended to most recently, found by scanning the newest events.
 import { html, nothing } from '../template.js';
-import { eventAddress, streamLink } from '../event-links.js';
+import { eventAddress, streamLink, typeOf } from '../event-links.js';
 import { time } from '../format.js';
 import { ITEMS_PER_RUN, scanProgress, startScan } from '../scan.js';
 import { table } from '../widgets.js';
@@ -10,9 +10,9 @@ import { table } from '../widgets.js';
 /** @type {Column<EventRow>[]} */
 const COLUMNS = [
   ['Stream', streamLink],
-  ['Changed', (event) => time(event.committed ?? event.created)],
+  ['Last event happened', (event) => time(event.created)],
   ['Last version', (event) => event.version, 'number'],
-  ['Last event', (event) => html`<a href=${eventAddress(event)}>${event.type}</a>`],
+  ['Last event', (event) => html`<a href=${eventAddress(event)}>${typeOf(event)}</a>`],
   ['Data', (event) => html`<code>${event.preview}</code>`, 'preview'],
 ];
 

@@ -3,7 +3,7 @@ import { html, nothing } from '../template.js';
 import { load } from '../api.js';
 import { content } from '../content.js';
 import { count, time } from '../format.js';
-import { errorNotice, field, link, placeholder, submitTo, table } from '../widgets.js';
+import { errorNotice, field, link, loading, submitTo, table } from '../widgets.js';
 
 /** @import { Column, Content, Context, Loaded } from '../types.js' */
 /** @typedef {{type: string, schemaId: number, format: string, registered: string, compatibility: string | null}} Schema */
@@ -49,7 +49,7 @@ function oneSchema(context) {
   const found = load('schema', { type, id }, context);
   return () => {
     const { answer, error } = found;
-    if (!answer) return error ? errorNotice(error) : placeholder('Loading…');
+    if (!answer) return error ? errorNotice(error) : loading();
     return html`
       <aside id="schema" class="card" aria-label="Schema">
         <div class="heading">

@@ -1,6 +1,7 @@
 // The streams: by their names for operators, and by their last change for readers.
 import { html, nothing } from '../template.js';
 import { search } from '../api.js';
+import { streamName } from '../event-links.js';
 import { count, time } from '../format.js';
 import { field, link, searchResults, submitTo } from '../widgets.js';
 import { recentStreams } from './recent-streams.js';
@@ -27,17 +28,12 @@ export function streams(context) {
 function streamsByName(context) {
   const { session, parameters: { prefix = '' } } = context;
   const found = search('streams', { prefix }, context);
-  function name({ stream, partitionKey }) {
-    const key = partitionKey === stream ? '' : partitionKey;
-    return html`${session.mayRead ? html`<a href=${link('events', { stream, key })}>${stream}</a>` : stream}
-      ${key && html`<small>key ${key}</small>`}`;
-  }
   const columns = [
-    ['Stream', name, 'wide'],
+    ['Stream', (each) => streamName(each, session.mayRead), 'wide'],
     ['Partition', (each) => each.partition, 'number'],
     ['Last version', (each) => each.lastVersion, 'number'],
     ['Events', (each) => count(each.events), 'number'],
-    ['Last change', (each) => time(each.lastChange)],
+    ['Last event happened', (each) => time(each.lastChange)],
   ];
   return () => searchResults('Streams', columns, found);
 }
