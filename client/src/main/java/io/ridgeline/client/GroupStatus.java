@@ -193,6 +193,12 @@ public final class GroupStatus {
         return message.getGap();
     }
 
+    /// {@return the number of [skipped][Operations#skip] events in the whole cluster} Only
+    /// [Groups#status] reports it, and only for the group of a projection; otherwise it is 0.
+    public long clusterSkippedEvents() {
+        return message.getClusterSkippedEvents();
+    }
+
     /// {@return the ordinal up to which all events are handled or parked; −1 before the first one}
     public long checkpoint() {
         return message.getCheckpointOrdinal();

@@ -266,7 +266,13 @@ public final class GroupService {
 
     public CompletableFuture<GroupStatus> get(GetGroupRequest request, CallAccess caller) {
         caller.requireReaderOrOperator("GetGroup");
-        return query(request.getGroup(), Kind.GET, request, caller, GroupStatus.parser());
+        return query(request.getGroup(), Kind.GET, request, caller, GroupStatus.parser())
+                .thenApply(group ->
+                        GroupSelection.isProjection(group.getName(), group.getDefinition())
+                                ? group.toBuilder()
+                                        .setClusterSkippedEvents(watcher.skippedEvents())
+                                        .build()
+                                : group);
     }
 
     public CompletableFuture<ListParkedStreamsResponse> listParkedWithoutErrors(

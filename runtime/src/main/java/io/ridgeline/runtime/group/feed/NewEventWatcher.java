@@ -60,13 +60,17 @@ public final class NewEventWatcher {
     private final RemovalCounter removals;
     private volatile long clientEventAtNanos = System.nanoTime() - TimeUnit.DAYS.toNanos(1);
 
+    private volatile long skipsWantedUntilNanos = System.nanoTime();
+
+    /// Also has the partitions of other nodes.
+    private final Map<PartitionId, SkippedEvents> skipped = new ConcurrentHashMap<>();
+
     // Used only by the timer's thread.
     private final Map<PartitionId, Place> scanned = new HashMap<>();
 
     /// The last sequences of parents, whose erasures follow their visible end.
     private final Map<PartitionId, Long> afterEnds = new HashMap<>();
 
-    private final Map<PartitionId, SkippedEvents> skipped = new HashMap<>();
     private final Set<Watch> due = new HashSet<>();
     private SelectionIndex<Watch> index = new SelectionIndex<>(List.of(), watch -> watch.selection);
     private long wokeAtNanos;
@@ -130,8 +134,24 @@ public final class NewEventWatcher {
         return removals;
     }
 
+    /// {@return the number of skipped events in all partitions} It learns of those in other nodes'
+    /// partitions within a second, as long as somebody keeps asking. Does not block.
+    public long skippedEvents() {
+        skipsWantedUntilNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
+        long count = 0;
+        for (Partition partition : reads.scope().partitions().table().all()) {
+            count +=
+                    Math.max(
+                            partition.published().skipped().all().size(),
+                            skipped.getOrDefault(partition.id(), SkippedEvents.NONE).all().size());
+        }
+        return count;
+    }
+
     private boolean isNeeded() {
-        return !watches.isEmpty() || removals.areWanted();
+        return !watches.isEmpty()
+                || removals.areWanted()
+                || skipsWantedUntilNanos - System.nanoTime() > 0;
     }
 
     private void onUnseenEvents() {
