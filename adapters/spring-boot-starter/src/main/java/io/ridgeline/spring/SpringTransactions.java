@@ -1,5 +1,6 @@
 package io.ridgeline.spring;
 
+import io.ridgeline.adapter.HibernateIds;
 import io.ridgeline.client.projection.Transactions;
 import java.sql.Connection;
 import javax.sql.DataSource;
@@ -53,6 +54,13 @@ record SpringTransactions(PlatformTransactionManager manager, DataSource source)
             }
         }
         return runInNew(work);
+    }
+
+    @Override
+    public void forgetCachedIds() {
+        if (manager instanceof ResourceTransactionManager resources) {
+            HibernateIds.forget(resources.getResourceFactory());
+        }
     }
 
     private <T extends @Nullable Object> T runInNew(Work<T> work) throws Exception {

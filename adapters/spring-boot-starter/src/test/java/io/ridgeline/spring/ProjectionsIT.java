@@ -20,6 +20,7 @@ import io.ridgeline.testkit.TestStore;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
+import jakarta.persistence.GeneratedValue;
 import jakarta.persistence.Id;
 import jakarta.persistence.Table;
 import java.io.Flushable;
@@ -53,6 +54,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.Environment;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.orm.jpa.EntityManagerHolder;
@@ -99,15 +101,25 @@ class ProjectionsIT {
         int loans;
     }
 
+    @Entity(name = "line")
+    static class Line {
+        @Id @GeneratedValue long id;
+    }
+
     @Configuration(proxyBeanMethods = false)
     @EnableTransactionManagement(proxyTargetClass = true)
     static class Jpa {
         @Bean
-        LocalContainerEntityManagerFactoryBean entityManagerFactory(DataSource source) {
+        LocalContainerEntityManagerFactoryBean entityManagerFactory(
+                DataSource source, Environment settings) {
             var factory = new LocalContainerEntityManagerFactoryBean();
             factory.setDataSource(source);
+            Optional.ofNullable(settings.getProperty("test.default-schema"))
+                    .ifPresent(schema ->
+                            factory.getJpaPropertyMap().put("hibernate.default_schema", schema));
             factory.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
-            factory.setManagedTypes(PersistenceManagedTypes.of(Book.class.getName()));
+            factory.setManagedTypes(
+                    PersistenceManagedTypes.of(Book.class.getName(), Line.class.getName()));
             return factory;
         }
 
@@ -269,6 +281,58 @@ class ProjectionsIT {
                                                     "group.books.v1",
                                                     "stopped; 1 parked: book-1@1"));
                     assertThat(health(context, "ridgeline").getStatus()).isEqualTo(Status.UP);
+                });
+    }
+
+    private static ReadModel startLines(ApplicationContext context) {
+        EntityManager entities =
+                SharedEntityManagerCreator.createSharedEntityManager(
+                        context.getBean(EntityManagerFactory.class));
+        return context.getBean(ReadModels.class)
+                .builder("lines", 1)
+                .tablesSql(
+                        "CREATE SEQUENCE line_seq INCREMENT BY 50; CREATE TABLE line (id BIGINT PRIMARY KEY)")
+                .onEvent((event, sql) -> entities.persist(new Line()))
+                .ignoreErasures()
+                .build()
+                .start();
+    }
+
+    /// Ids from a block of the old sequence would collide with those of the new one.
+    @Test
+    void aRebuildInPlaceTakesItsIdsFromTheNewSequence() {
+        runner.run(context -> {
+            try (ReadModel model = startLines(context)) {
+                lend("ann");
+                model.after(lend("bob"), PATIENCE);
+
+                context.getBean(JdbcClient.class).sql("DROP SCHEMA lines_v1 CASCADE").update();
+
+                assertThat(
+                                model.after(lend("eve"), PATIENCE)
+                                        .<Long>query(
+                                                "SELECT id FROM line ORDER BY id",
+                                                row -> row.getLong(1)))
+                        .containsExactly(1L, 2L, 3L);
+            }
+        });
+    }
+
+    @Test
+    void anEntityWithAnotherSchemaIsNotWritten() {
+        runner.withPropertyValues("test.default-schema=public")
+                .run(context -> {
+                    context.getBean(JdbcClient.class)
+                            .sql(
+                                    "CREATE SEQUENCE line_seq INCREMENT BY 50; CREATE TABLE line (id BIGINT)")
+                            .update();
+                    try (ReadModel model = startLines(context)) {
+                        store.client().group(model.group()).attempts(1).create();
+                        model.awaitReady(PATIENCE);
+
+                        assertThatThrownBy(() -> model.after(lend("ann"), PATIENCE))
+                                .hasMessageContainingAll("public.line", "default_schema");
+                    }
                 });
     }
 

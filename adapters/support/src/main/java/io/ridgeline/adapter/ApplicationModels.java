@@ -79,6 +79,11 @@ public final class ApplicationModels implements ReadModels {
                     thread.setContextClassLoader(before);
                 }
             }
+
+            @Override
+            public void forgetCachedIds() {
+                plain.forgetCachedIds();
+            }
         };
     }
 

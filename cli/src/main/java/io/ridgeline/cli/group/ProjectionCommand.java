@@ -72,7 +72,8 @@ public final class ProjectionCommand extends CommandGroup {
                 table.row(
                         version.name(),
                         version.version(),
-                        version.isRunning() ? GroupText.state(group) : "not running",
+                        (version.isRunning() ? GroupText.state(group) : "not running")
+                                + (version.needsRebuild() ? ", needs rebuild" : ""),
                         group.memberCount(),
                         ListCommand.waiting(group),
                         ListCommand.duration(group.lag()),

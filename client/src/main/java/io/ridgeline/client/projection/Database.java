@@ -20,11 +20,12 @@ final class Database {
     }
 
     /// @param prefix begins the names of the projection's schemas
-    private record Server(Dialect dialect, String prefix) {}
+    private record Server(Dialect dialect, String home, String name, String prefix) {}
 
     private final Transactions transactions;
     private final Definition definition;
     private volatile @Nullable Server server;
+    private volatile boolean isUtc = true;
 
     Database(Transactions transactions, Definition definition) {
         this.transactions = transactions;
@@ -76,8 +77,15 @@ final class Database {
     <T extends @Nullable Object> T inside(Tables sql, boolean holdsLocks, Work<T> work)
             throws Exception {
         Connection connection = sql.connection();
+        boolean inUtc = isUtc;
         Dialect.Restore restore =
-                dialect().enter(sql, schema(), holdsLocks ? definition.idleMax() : Duration.ZERO);
+                dialect()
+                        .enter(
+                                sql,
+                                schema(),
+                                holdsLocks ? definition.idleMax() : Duration.ZERO,
+                                inUtc);
+        sql.setBindsLocalTimes(inUtc && dialect() == Dialect.MARIADB);
         sql.setSchema(schema());
         T result;
         try {
@@ -96,7 +104,7 @@ final class Database {
     }
 
     /// The next user of a pooled connection must not get the settings of a projection.
-    private static void leave(Connection connection, Dialect.Restore restore) throws SQLException {
+    static void leave(Connection connection, Dialect.Restore restore) throws SQLException {
         try {
             restore.run();
         } catch (SQLException e) {
@@ -128,7 +136,12 @@ final class Database {
                             ? ""
                             : home.toLowerCase(Locale.ROOT).replaceAll("^(?=[0-9])|[^a-z0-9]", "_")
                                     + "_";
-            server = new Server(dialect, prefix + definition.name().replace('-', '_') + "_v");
+            server =
+                    new Server(
+                            dialect,
+                            home,
+                            dialect.databaseName(connection, home),
+                            prefix + definition.name().replace('-', '_') + "_v");
         }
     }
 
@@ -137,12 +150,36 @@ final class Database {
         return Objects.requireNonNull(server).dialect();
     }
 
+    /// {@return the default schema of the application's connections}
+    String home() {
+        return Objects.requireNonNull(server).home();
+    }
+
+    /// {@return the name of the database, for a [Binding]}
+    String name() {
+        return Objects.requireNonNull(server).name();
+    }
+
+    /// Sets the time zone of later transactions; see [VersionFacts#isUtc].
+    void setUtc(boolean value) {
+        isUtc = value;
+    }
+
+    void forgetCachedIds() {
+        transactions.forgetCachedIds();
+    }
+
+    /// {@return the beginning of the names of all versions' schemas}
+    String schemaPrefix() {
+        return Objects.requireNonNull(server).prefix();
+    }
+
     String schema() {
         return schemaOf(definition.version());
     }
 
     String schemaOf(int version) {
-        String schema = Objects.requireNonNull(server).prefix() + version;
+        String schema = schemaPrefix() + version;
         if (schema.length() > IDENTIFIER_LENGTH_MAX) {
             throw new ProjectionException(
                     ErrorCode.INVALID_REQUEST,

@@ -30,6 +30,20 @@ record Definition(
         /// Applies new events and notices, in their order.
         void apply(List<RecordedEvent> events, Tables sql) throws Exception;
 
+        /// Makes the tables agree with a rebuild that gets the placeholder of a skipped event.
+        ///
+        /// @param passed the ordinal up to which the tables have the events of its stream
+        /// @return false if it cannot
+        default boolean takeOut(RecordedEvent placeholder, long passed, Tables sql)
+                throws SQLException {
+            return false;
+        }
+
+        /// {@return whether the application writes the statements}
+        default boolean runsApplicationSql() {
+            return true;
+        }
+
         /// {@return facts in the tables that an operator should know}
         default List<String> warnings(Tables sql) throws SQLException {
             return List.of();

@@ -6,6 +6,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// The differences between the supported databases.
@@ -13,10 +14,12 @@ enum Dialect {
     /// Its settings end with the transaction, so they work behind a pooler.
     POSTGRESQL("PostgreSQL", "TEXT", "") {
         @Override
-        Restore enter(Tables sql, String schema, Duration idleMax) throws SQLException {
+        Restore enter(Tables sql, String schema, Duration idleMax, boolean isUtc)
+                throws SQLException {
             // The schemas after the first one have the types and functions of extensions.
             sql.query(
                     "SELECT set_config('search_path', concat_ws(', ', ?::text, nullif(current_setting('search_path'), '')), true)"
+                            + (isUtc ? ", set_config('TimeZone', 'UTC', true)" : "")
                             + (idleMax.isZero()
                                     ? ""
                                     : ", set_config('idle_in_transaction_session_timeout', '"
@@ -37,8 +40,13 @@ enum Dialect {
         }
 
         @Override
-        void runScript(Tables sql, String script) throws SQLException {
-            PostgresScript.run(sql, script);
+        void runScript(Tables sql, String schema, String script) throws SQLException {
+            PostgresScript.run(sql, schema, script);
+        }
+
+        @Override
+        String databaseName(Connection connection, String home) throws SQLException {
+            return textOf(connection, "SELECT current_database()") + "." + home;
         }
     },
 
@@ -47,25 +55,60 @@ enum Dialect {
             "MariaDB",
             "LONGTEXT",
             " ENGINE = InnoDB CHARACTER SET utf8mb4 COLLATE utf8mb4_nopad_bin") {
+        /// The driver's `getCatalog` and `setCatalog` do nothing with `useCatalogTerm=SCHEMA`.
         @Override
         @Nullable String currentSchema(Connection connection) throws SQLException {
-            return connection.getCatalog();
+            return textOf(connection, "SELECT DATABASE()");
         }
 
         @Override
-        Restore enter(Tables sql, String schema, Duration idleMax) throws SQLException {
-            Connection connection = sql.connection();
-            String before = connection.getCatalog();
-            connection.setCatalog(schema);
-            if (!idleMax.isZero()) {
-                sql.execute("SET SESSION idle_transaction_timeout = " + idleMax.toSeconds());
+        String databaseName(Connection connection, String home) {
+            return home;
+        }
+
+        @Override
+        Restore enter(Tables sql, String schema, Duration idleMax, boolean isUtc)
+                throws SQLException {
+            String[] before =
+                    sql.query(
+                                    "SELECT DATABASE(), @@time_zone",
+                                    row -> new String[] {row.getString(1), row.getString(2)})
+                            .get(0);
+            boolean changesZone = isUtc && !before[1].equals("+00:00");
+            sql.execute("USE " + schema);
+            if (changesZone) {
+                sql.execute("SET time_zone = '+00:00'");
             }
-            return () -> connection.setCatalog(before);
+            if (!idleMax.isZero()) {
+                sql.execute(
+                        "SET @ridgeline_idle = @@idle_transaction_timeout, idle_transaction_timeout = "
+                                + idleMax.toSeconds());
+            }
+            return () -> {
+                sql.execute("USE `" + before[0].replace("`", "``") + "`");
+                if (changesZone) {
+                    sql.update("SET time_zone = ?", before[1]);
+                }
+            };
         }
 
         @Override
         void removeIdleLimit(Connection connection) throws SQLException {
-            new Tables(connection).execute("SET SESSION idle_transaction_timeout = DEFAULT");
+            new Tables(connection)
+                    .execute(
+                            "SET idle_transaction_timeout = CAST(COALESCE(@ridgeline_idle, @@idle_transaction_timeout) AS UNSIGNED), @ridgeline_idle = NULL");
+        }
+
+        /// The server's default character set may be another than the application's.
+        @Override
+        void createSchema(Tables sql, String schema) throws SQLException {
+            sql.execute(
+                    "CREATE SCHEMA %s COLLATE %s"
+                            .formatted(
+                                    schema,
+                                    textOf(
+                                            sql.connection(),
+                                            "SELECT default_collation_name FROM information_schema.schemata WHERE schema_name = DATABASE()")));
         }
 
         @Override
@@ -80,11 +123,19 @@ enum Dialect {
     /// It has no limit for idle transactions.
     H2("H2", "VARCHAR", "") {
         @Override
-        Restore enter(Tables sql, String schema, Duration idleMax) throws SQLException {
+        Restore enter(Tables sql, String schema, Duration idleMax, boolean isUtc)
+                throws SQLException {
             Connection connection = sql.connection();
             String before = connection.getSchema();
-            sql.execute("SET SCHEMA " + schema);
-            return () -> connection.setSchema(before);
+            String zone =
+                    textOf(
+                            connection,
+                            "SELECT setting_value FROM information_schema.settings WHERE setting_name = 'TIME ZONE'");
+            sql.execute("SET SCHEMA " + schema + (isUtc ? "; SET TIME ZONE 'UTC'" : ""));
+            return () -> {
+                connection.setSchema(before);
+                sql.update("SET TIME ZONE ?", zone);
+            };
         }
     };
 
@@ -124,7 +175,9 @@ enum Dialect {
     ///
     /// @param idleMax the pause after which the database ends the transaction, and so frees the
     ///   locks of a frozen instance; zero for no limit
-    abstract Restore enter(Tables sql, String schema, Duration idleMax) throws SQLException;
+    /// @param isUtc whether it gets the time zone UTC
+    abstract Restore enter(Tables sql, String schema, Duration idleMax, boolean isUtc)
+            throws SQLException;
 
     /// Removes the limit of [#enter] once its transaction has ended. An instance can freeze just
     /// before the commit, too.
@@ -134,8 +187,33 @@ enum Dialect {
     void limitSchemaWork(Tables sql, Duration idleMax) throws SQLException {}
 
     /// Runs one of the [parts][#statementsOf] of a script.
-    void runScript(Tables sql, String script) throws SQLException {
+    ///
+    /// @throws ProjectionException if it would change anything outside the schema
+    void runScript(Tables sql, String schema, String script) throws SQLException {
+        for (String statement : SqlScript.split(script)) {
+            Optional<String> foreign = ForeignWrites.inText(statement, schema);
+            if (foreign.isPresent()) {
+                throw ForeignWrites.ofScript(foreign.get());
+            }
+        }
         sql.execute(script);
+    }
+
+    /// {@return a name that all instances with this database and default schema agree on} A
+    /// framework may name a database of H2 anew at each start.
+    String databaseName(Connection connection, String home) throws SQLException {
+        return product;
+    }
+
+    private static @Nullable String textOf(Connection connection, String query)
+            throws SQLException {
+        return new Tables(connection)
+                .<@Nullable String>query(query, row -> row.getString(1))
+                .get(0);
+    }
+
+    void createSchema(Tables sql, String schema) throws SQLException {
+        sql.execute("CREATE SCHEMA " + schema);
     }
 
     @Nullable String currentSchema(Connection connection) throws SQLException {

@@ -182,6 +182,31 @@ final class FoldHandler<S, E> implements Definition.Handler {
         }
     }
 
+    @Override
+    public boolean takeOut(RecordedEvent placeholder, long passed, Tables sql) throws SQLException {
+        Entry entry = new Entry(StreamId.of(placeholder));
+        load(List.of(entry), sql);
+        if (!allowsErased) {
+            entry.lose("version %d is skipped".formatted(placeholder.version()));
+        } else if (placeholder.ordinal() <= passed) {
+            try {
+                refold(entry, passed);
+            } catch (RidgelineException e) {
+                throw e;
+            } catch (RuntimeException e) {
+                // No event is being delivered that the group could park.
+                entry.lose("its other events fail without the skipped one: " + e);
+            }
+        }
+        store(List.of(entry), sql);
+        return true;
+    }
+
+    @Override
+    public boolean runsApplicationSql() {
+        return false;
+    }
+
     /// A group passes over erased and skipped events as it does over those of other types. One read
     /// tells them apart for the whole batch.
     private void checkGaps(Entry entry) {
@@ -226,11 +251,11 @@ final class FoldHandler<S, E> implements Definition.Handler {
         }
     }
 
-    /// Builds a state again, from the events before a notice that are left.
-    private void refold(Entry entry, long noticeOrdinal) {
+    /// Builds a state again, from the events up to an ordinal that are left.
+    private void refold(Entry entry, long lastOrdinal) {
         boolean hadState = entry.state != null || entry.isLost;
         entry.state = null;
-        StreamHistory history = historyOf(entry).until(event -> event.ordinal() > noticeOrdinal);
+        StreamHistory history = historyOf(entry).until(event -> event.ordinal() > lastOrdinal);
         // The first event reveals a trim, after which the others may be unfit for the initial
         // state.
         if (history.peek().isPresent() && (allowsTrimmed || history.trimmedEvents() == 0)) {
@@ -243,7 +268,7 @@ final class FoldHandler<S, E> implements Definition.Handler {
             entry.checkedVersion = history.lastVersion();
         } else if (hadState) {
             entry.lose(
-                    "an erasure needs its history, which is trimmed; set allowTrimmed if the other events are enough");
+                    "an erasure or a skip needs its history, which is trimmed; set allowTrimmed if the other events are enough");
         } else {
             entry.state = null;
         }

@@ -7,6 +7,8 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
 /// Drops the tables of versions that are being retired, and collects the warnings of a projection.
@@ -15,13 +17,20 @@ final class Housekeeping {
     private static final System.Logger LOG = System.getLogger(ReadModel.class.getName());
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+    /// The list of all groups can be long.
+    private static final long LIST_NANOS = TimeUnit.SECONDS.toNanos(20);
+
     private final RidgelineClient client;
     private final Definition definition;
     private final Database database;
     private final VersionSchemas schemas;
     private volatile List<String> warnings = List.of();
     private long dueAtNanos = System.nanoTime();
+    private long listDueAtNanos = System.nanoTime();
     private boolean isFailing;
+
+    /// The other versions of this database, also those that have only a group left.
+    private final SortedSet<Integer> others = new TreeSet<>();
 
     Housekeeping(
             RidgelineClient client,
@@ -45,8 +54,12 @@ final class Housekeeping {
         try {
             List<String> found =
                     new ArrayList<>(database.inside(false, definition.handler()::warnings));
-            for (int version : schemas.otherVersions()) {
-                inspect(version).ifPresent(found::add);
+            List<Integer> stored = schemas.versions();
+            others.addAll(stored);
+            addListedVersions();
+            others.remove(definition.version());
+            for (int version : List.copyOf(others)) {
+                inspect(version, stored.contains(version)).ifPresent(found::add);
             }
             found.stream()
                     .filter(warning -> !warnings.contains(warning))
@@ -68,15 +81,32 @@ final class Housekeeping {
         dueAtNanos = System.nanoTime() + PAUSE_NANOS;
     }
 
+    private void addListedVersions() {
+        if (System.nanoTime() - listDueAtNanos >= 0) {
+            listDueAtNanos = System.nanoTime() + LIST_NANOS;
+            Projections.of(client).list().stream()
+                    .filter(each -> each.name().equals(definition.name()))
+                    .filter(each ->
+                            Binding.of(each.group())
+                                    .filter(binding -> binding.database().equals(database.name()))
+                                    .isPresent())
+                    .forEach(each -> others.add(each.version()));
+        }
+    }
+
     /// {@return a warning about another version}
-    private Optional<String> inspect(int version) throws Exception {
+    private Optional<String> inspect(int version, boolean isStored) throws Exception {
         Optional<ProjectionVersion> found = find(version);
-        if (found.isEmpty() && schemas.hasTables(version)) {
-            return Optional.of(
-                    "version %d has no group, so erasures do not reach it; drop the schema %s"
-                            .formatted(version, database.schemaOf(version)));
-        } else if (found.isEmpty()) {
-            schemas.forget(version);
+        if (found.isEmpty()) {
+            others.remove(version);
+            // A version that is starting has its tables before its group.
+            if (isStored && schemas.wasFed(version) && find(version).isEmpty()) {
+                return Optional.of(
+                        "version %d has no group, so erasures do not reach it; drop the schema %s"
+                                .formatted(version, database.schemaOf(version)));
+            }
+        } else if (isElsewhere(found.get(), isStored)) {
+            others.remove(version);
         } else if (found.get().awaitsDrop()) {
             try {
                 schemas.dropTables(
@@ -107,6 +137,14 @@ final class Housekeeping {
                             .formatted(version, definition.name()));
         }
         return Optional.empty();
+    }
+
+    /// A version that was refused here has empty tables, which are not those to retire.
+    private boolean isElsewhere(ProjectionVersion other, boolean isStored) throws Exception {
+        return Binding.of(other.group())
+                        .filter(binding -> !binding.database().equals(database.name()))
+                        .isPresent()
+                && !(isStored && schemas.wasFed(other.version()));
     }
 
     private Optional<ProjectionVersion> find(int version) {

@@ -30,7 +30,7 @@ public final class ProjectionException extends RuntimeException {
     /// | code | meaning |
     /// | --- | --- |
     /// | `HISTORY_MISMATCH` | the projection's tables contain events that the cluster has lost |
-    /// | `COMMAND_REFUSED` | a rebuild would lack trimmed events, or a version cannot be retired |
+    /// | `COMMAND_REFUSED` | a rebuild would lack trimmed events, the group belongs to another database, or a version cannot be retired |
     /// | `GROUP_BLOCKED` | the group is stopped, paused or not running, or the stream is parked |
     /// | `TIMEOUT` | the wait has timed out |
     /// | `UNAVAILABLE` | the projection's database is down |

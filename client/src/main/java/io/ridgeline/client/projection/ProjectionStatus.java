@@ -58,8 +58,8 @@ public final class ProjectionStatus {
         return Optional.ofNullable(problem);
     }
 
-    /// {@return warnings for operators, such as about another version that is neither running nor
-    /// retired}
+    /// {@return warnings for operators, such as that the tables need a rebuild, or that another
+    /// version is neither running nor retired}
     public List<String> warnings() {
         return warnings;
     }

@@ -3,8 +3,10 @@ package io.ridgeline.client.projection;
 import io.ridgeline.api.forms.ReservedNames;
 import io.ridgeline.client.GroupStatus;
 import io.ridgeline.client.RidgelineClient;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -18,6 +20,9 @@ public final class ProjectionVersion {
     static final String REQUESTED = "requested";
 
     static final String DROPPED = "dropped";
+
+    /// The label of a version whose tables differ from rebuilt ones.
+    static final String NEEDS_REBUILD = "projection.needs-rebuild";
 
     private static final String REFUSED = "refused";
     private static final String RETIREMENT = "projection.retirement";
@@ -77,6 +82,12 @@ public final class ProjectionVersion {
         return group.memberCount() > 0;
     }
 
+    /// {@return whether its tables may differ from those of a rebuild, after a skip or a forced
+    /// trim} Its instances have the reason in their [warnings][ProjectionStatus#warnings].
+    public boolean needsRebuild() {
+        return group.labels().containsKey(NEEDS_REBUILD);
+    }
+
     boolean awaitsDrop() {
         return hasReached(REQUESTED);
     }
@@ -100,12 +111,14 @@ public final class ProjectionVersion {
 
     /// @param step of the retirement; empty for none
     void mark(RidgelineClient client, String step) {
-        client.groups()
-                .setLabels(
-                        group.name(),
-                        step.isEmpty()
-                                ? Map.of(LABEL, name)
-                                : Map.of(LABEL, name, RETIREMENT, step));
+        setLabels(client, step.isEmpty() ? Map.of() : Map.of(RETIREMENT, step));
+    }
+
+    private void setLabels(RidgelineClient client, Map<String, String> ofRetirement) {
+        Map<String, String> labels = new HashMap<>(group.labels());
+        labels.keySet().removeAll(Set.of(RETIREMENT, REFUSAL));
+        labels.putAll(ofRetirement);
+        client.groups().setLabels(group.name(), labels);
     }
 
     void markRefused(RidgelineClient client, String reason) {
@@ -114,8 +127,7 @@ public final class ProjectionVersion {
                         ? reason
                         : reason.substring(0, reason.offsetByCodePoints(0, REFUSAL_CHARACTERS_MAX))
                                 + "...; the application's log has the whole list";
-        client.groups()
-                .setLabels(group.name(), Map.of(LABEL, name, RETIREMENT, REFUSED, REFUSAL, brief));
+        setLabels(client, Map.of(RETIREMENT, REFUSED, REFUSAL, brief));
     }
 
     @Override

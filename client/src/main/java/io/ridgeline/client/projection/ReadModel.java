@@ -37,6 +37,10 @@ import org.jspecify.annotations.Nullable;
 /// This type may grow in later releases, so a `switch` over it needs a `default` branch.
 public sealed class ReadModel implements AutoCloseable permits Fold {
     private static final Set<ReadModel> STARTED = ConcurrentHashMap.newKeySet();
+    private static final int PARKED_MAX = 20;
+
+    /// A reader that fails this often right after a statement has succeeded has a mistake.
+    private static final int READER_FAILURES_MAX = 3;
 
     private final RidgelineClient client;
     private final Definition definition;
@@ -95,8 +99,8 @@ public sealed class ReadModel implements AutoCloseable permits Fold {
     /// again after [#close].
     ///
     /// @return this model, which may not be [ready][#awaitReady] yet
-    /// @throws ProjectionException if its script fails, or if the version exists with another
-    ///   selection of events
+    /// @throws ProjectionException if its script fails or reaches outside the version's schema, or
+    ///   if the version exists with another selection of events, or in another database
     public synchronized ReadModel start() {
         if (STARTED.add(this)) {
             Supervisor next = new Supervisor(client, definition, database);
@@ -181,15 +185,44 @@ public sealed class ReadModel implements AutoCloseable permits Fold {
             awaitReady(deadline);
             try {
                 client.group(group()).await(write, deadline.left());
+                if (!Objects.requireNonNull(supervisor)
+                        .awaitSkips(write.equals(Position.START), deadline)) {
+                    throw new ProjectionException(
+                            ErrorCode.TIMEOUT,
+                            "%s has not checked the latest skipped events within %d ms"
+                                    .formatted(definition, timeout.toMillis()));
+                }
             } catch (RidgelineException e) {
                 ProjectionStatus status = status();
                 String state = status.problem().isPresent() ? " (" + status + ")" : "";
                 throw new ProjectionException(
-                        e.code(), definition + state + ": " + e.getMessage(), e);
+                        e.code(), definition + state + ": " + e.getMessage() + parkedError(e), e);
             }
             // The tables may have been restored meanwhile.
         } while (!status().isReady());
         return this;
+    }
+
+    /// {@return the first line of the error with which the stream of a wait is parked, if any}
+    private String parkedError(RidgelineException failure) {
+        if (failure.code() != ErrorCode.GROUP_BLOCKED) {
+            return "";
+        }
+        String stream = failure.details().get("stream");
+        try {
+            return client.groups().parked(group(), "", PARKED_MAX).streams().stream()
+                    .filter(parked ->
+                            stream == null
+                                    ? !definition.isByStream()
+                                    : parked.stream().equals(stream))
+                    .flatMap(parked -> parked.error().lines().limit(1))
+                    .map(line -> " (" + line + ")")
+                    .findFirst()
+                    .orElse("");
+        } catch (RidgelineException e) {
+            failure.addSuppressed(e);
+            return "";
+        }
     }
 
     /// {@return the rows of an SQL query on the tables of this version} The query runs in a new
@@ -210,6 +243,7 @@ public sealed class ReadModel implements AutoCloseable permits Fold {
     /// @return the result of the reader. Its unchecked exceptions are passed on to the caller
     public <T extends @Nullable Object> T read(Reader<T> reader) {
         Deadline deadline = new Deadline(definition.timeout());
+        int readerFailures = 0;
         while (true) {
             awaitReady(deadline);
             Database.Work<Boolean> isOutdated = Objects.requireNonNull(supervisor).isOutdated();
@@ -227,8 +261,12 @@ public sealed class ReadModel implements AutoCloseable permits Fold {
                         });
             } catch (Exception e) {
                 // The check fails in a schema that was dropped, and is about to be rebuilt.
+                readerFailures = isChecked.get() ? readerFailures + 1 : 0;
                 boolean mayPass =
-                        SqlFailures.mayPass(e) || (e instanceof SQLException && !isChecked.get());
+                        SqlFailures.isConflict(e)
+                                || (SqlFailures.suggestsOutage(e)
+                                        && readerFailures < READER_FAILURES_MAX)
+                                || (e instanceof SQLException && !isChecked.get());
                 if (!mayPass && e instanceof RuntimeException own) {
                     throw own;
                 } else if (!mayPass || !deadline.pause()) {

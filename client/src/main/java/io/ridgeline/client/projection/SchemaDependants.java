@@ -10,8 +10,8 @@ final class SchemaDependants {
 
     /// The schema owns the objects in it, and their parts, such as indexes, constraints and the
     /// members of extensions. A partition in another schema depends on its table like a part, but
-    /// is none. A view depends on its tables through a rule, for which the query names the view.
-    private static final String POSTGRES_DEPENDANTS =
+    /// is none. Both parameters are the schema.
+    static final String POSTGRES_OWNED =
             """
             WITH RECURSIVE owned (classid, objid) AS (
                 SELECT 'pg_namespace'::regclass::oid, to_regnamespace(?)::oid
@@ -20,6 +20,11 @@ final class SchemaDependants {
                 FROM owned o JOIN pg_depend d ON (d.refclassid, d.refobjid) = (o.classid, o.objid)
                 WHERE o.classid = 'pg_namespace'::regclass OR d.deptype IN ('i', 'e')
                     OR (d.deptype <> 'n' AND coalesce((pg_identify_object(d.classid, d.objid, 0)).schema IN (?, 'pg_toast'), true)))
+            """;
+
+    /// A view depends on its tables through a rule, for which the query names the view.
+    private static final String POSTGRES_DEPENDANTS =
+            """
             SELECT DISTINCT named.type || ' ' || named.identity
             FROM owned o JOIN pg_depend d ON (d.refclassid, d.refobjid) = (o.classid, o.objid)
             LEFT JOIN pg_depend whole ON (whole.classid, whole.objid, whole.deptype) = (d.classid, d.objid, 'i')
@@ -57,7 +62,8 @@ final class SchemaDependants {
         if (!tables.isEmpty()) {
             sql.execute("LOCK TABLE " + String.join(", ", tables));
         }
-        return sql.query(POSTGRES_DEPENDANTS, row -> row.getString(1), schema, schema);
+        return sql.query(
+                POSTGRES_OWNED + POSTGRES_DEPENDANTS, row -> row.getString(1), schema, schema);
     }
 
     /// These databases store the query of a view with quoted, qualified names.

@@ -13,6 +13,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -75,11 +76,12 @@ final class Session implements RangeHandler {
         this.listener = listener;
     }
 
-    /// Joins the group. Blocks for the first attempt.
-    void start(RidgelineClient client) {
+    /// {@return the group of a version}
+    static Group groupOf(
+            RidgelineClient client, Definition definition, Map<String, String> labels) {
         Group group = client.group(definition.group());
-        (definition.isByStream() ? group.shared() : group.exclusive().parkedMax(1))
-                .label(ProjectionVersion.LABEL, definition.name());
+        labels.forEach(
+                (definition.isByStream() ? group.shared() : group.exclusive().parkedMax(1))::label);
         definition.streamPrefixes().forEach(group::streamPrefix);
         definition.types().forEach(group::type);
         if (definition.handlesErasures()) {
@@ -88,6 +90,12 @@ final class Session implements RangeHandler {
         if (!definition.allowsTrimmed()) {
             group.reportTrimmed();
         }
+        return group;
+    }
+
+    /// Joins the group. Blocks for the first attempt.
+    void start(Group group) {
+        database.forgetCachedIds();
         GroupMember started = group.startRanges(this);
         member.complete(started);
         var unused = started.done().whenComplete((none, failure) -> listener.onNews());
@@ -173,12 +181,10 @@ final class Session implements RangeHandler {
     public void onEvents(List<Event> events, Delivery delivery) throws Exception {
         writing.lock();
         try {
-            for (int conflicts = 0;
-                    !commit(events, delivery.isReplay(), conflicts < CONFLICTS_MAX);
-                    conflicts++) {
+            for (int repeats = 0; !commit(events, delivery.isReplay(), repeats); repeats++) {
                 LOG.log(
                         System.Logger.Level.DEBUG,
-                        "{0}: repeating a transaction after a conflict",
+                        "{0}: repeating a transaction after a failure that may pass",
                         definition);
             }
             storeProgress();
@@ -188,8 +194,7 @@ final class Session implements RangeHandler {
     }
 
     /// @return false to try again
-    private boolean commit(List<Event> events, boolean isReplay, boolean mayRepeat)
-            throws Exception {
+    private boolean commit(List<Event> events, boolean isReplay, int repeats) throws Exception {
         hasBegunHandlers = false;
         try {
             onCommitted(database.inside(true, sql -> apply(sql, events, isReplay)));
@@ -198,22 +203,38 @@ final class Session implements RangeHandler {
             if (SqlFailures.isConflict(e) && events.size() > 1) {
                 // They come again one by one, with fewer locks.
                 throw e;
-            } else if (SqlFailures.isConflict(e) && mayRepeat) {
+            } else if (SqlFailures.isConflict(e) && repeats < CONFLICTS_MAX) {
                 return false;
             } else if (!hasBegunHandlers
-                    || SqlFailures.mayPass(e)
+                    || SqlFailures.isConflict(e)
                     || e instanceof FoldHandler.Postponed
-                    || !isAsLeft(events)) {
+                    || (e instanceof ProjectionException ofOtherModel
+                            && ofOtherModel.code() == ErrorCode.UNAVAILABLE)
+                    || !probe(events)) {
                 leave(e);
+            } else if (SqlFailures.suggestsOutage(e) && repeats == 0) {
+                // Only that connection may have been lost.
+                return false;
             }
             throw e;
         }
     }
 
-    /// {@return whether the database works, and has committed nothing of a failed transaction}
-    private boolean isAsLeft(List<Event> events) {
+    /// Notes the failure of a single event, which also tests whether the database takes writes.
+    ///
+    /// @return whether the database works, and has committed nothing of the failed transaction
+    private boolean probe(List<Event> events) {
         try {
-            return database.inside(true, sql -> !lock(sql, events).isEmpty());
+            return database.inside(
+                    true,
+                    sql -> {
+                        lock(sql, events);
+                        Event first = events.get(0);
+                        if (events.size() == 1 && !first.recorded().isErasureNotice()) {
+                            Gaps.put(sql, first.range(), first.recorded(), Gaps.Kind.FAILED);
+                        }
+                        return true;
+                    });
         } catch (Exception e) {
             return false;
         }
@@ -233,26 +254,53 @@ final class Session implements RangeHandler {
         SortedMap<Integer, Row> locked = lock(sql, events);
         BatchPositions positions =
                 new BatchPositions(sql, locked, events, Objects.requireNonNull(cluster));
-        List<RecordedEvent> fresh = new ArrayList<>();
-        for (Event event : positions.fresh()) {
-            if (event.recorded().isTrimmed()) {
-                onTrimmed(event.recorded(), !isReplay && positions.isLive(event));
-            } else {
-                fresh.add(event.recorded());
-            }
-        }
+        List<RecordedEvent> fresh = toApply(sql, positions, isReplay);
         sql.setCatchingUp(!positions.fresh().stream().allMatch(positions::isLive));
         // MariaDB rolls back everything after a deadlock, even if a handler catches the exception.
         Row first = Objects.requireNonNull(locked.get(locked.firstKey()));
         PositionTables.count(sql, first.index(), first.writes());
         hasBegunHandlers = true;
+        Dialect.Restore checkWrites =
+                definition.handler().runsApplicationSql()
+                        ? ForeignWrites.guard(sql, database.dialect(), database.schema())
+                        : () -> {};
         definition.handler().apply(fresh, sql);
         sql.flushAll();
+        checkWrites.run();
         if (!PositionTables.count(sql, first.index(), first.writes() + 1)) {
             throw new IllegalStateException(
                     "the transaction was rolled back while a handler ran; let the exceptions of SQL statements pass");
         }
         return positions.write();
+    }
+
+    /// {@return the events for the handlers} It keeps the [Gaps] up to date.
+    private List<RecordedEvent> toApply(Tables sql, BatchPositions positions, boolean isReplay)
+            throws SQLException {
+        LongSummaryStatistics ordinals =
+                positions.fresh().stream()
+                        .mapToLong(event -> event.recorded().ordinal())
+                        .summaryStatistics();
+        Map<Long, Gaps.Kind> gaps = Gaps.between(sql, ordinals.getMin(), ordinals.getMax());
+        List<RecordedEvent> fresh = new ArrayList<>();
+        for (Event event : positions.fresh()) {
+            RecordedEvent recorded = event.recorded();
+            Gaps.Kind gap = gaps.get(recorded.ordinal());
+            if (gap == Gaps.Kind.SKIPPED) {
+                // It was on its way when it was skipped.
+                continue;
+            } else if (recorded.isTrimmed()) {
+                onTrimmed(recorded, !isReplay && positions.isLive(event));
+                Gaps.put(sql, event.range(), recorded, Gaps.Kind.TRIMMED);
+                continue;
+            } else if (recorded.isErasureNotice()) {
+                Gaps.removeErased(sql, recorded);
+            } else if (gap != null) {
+                Gaps.remove(sql, recorded);
+            }
+            fresh.add(recorded);
+        }
+        return fresh;
     }
 
     private void onTrimmed(RecordedEvent placeholder, boolean isLive) {

@@ -1,5 +1,6 @@
 package io.ridgeline.client.projection;
 
+import io.ridgeline.client.ErrorCode;
 import java.sql.SQLException;
 import java.sql.SQLRecoverableException;
 import java.sql.SQLTransientConnectionException;
@@ -30,8 +31,13 @@ final class SqlFailures {
 
     private SqlFailures() {}
 
-    /// {@return whether the database cannot do any work at the moment}
-    static boolean isOutage(Throwable failure) {
+    /// {@return whether the database may be unable to work} Drivers report some mistakes in the
+    /// same way, so a failure of the application's statements needs a probe to confirm it.
+    static boolean suggestsOutage(Throwable failure) {
+        if (failure instanceof ProjectionException judged
+                && judged.code() == ErrorCode.INVALID_REQUEST) {
+            return false;
+        }
         return causes(failure).stream()
                 .anyMatch(cause ->
                         cause instanceof SQLTransientConnectionException
@@ -55,7 +61,7 @@ final class SqlFailures {
 
     /// {@return whether the same work may succeed later}
     static boolean mayPass(Throwable failure) {
-        return isOutage(failure) || isConflict(failure);
+        return suggestsOutage(failure) || isConflict(failure);
     }
 
     /// {@return the first line of the innermost error of the database} Further lines, and the

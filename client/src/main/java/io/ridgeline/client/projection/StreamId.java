@@ -1,6 +1,7 @@
 package io.ridgeline.client.projection;
 
 import io.ridgeline.api.forms.ReservedNames;
+import io.ridgeline.client.RangeHandler;
 import io.ridgeline.client.RecordedEvent;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -19,6 +20,20 @@ record StreamId(String stream, String partitionKey) {
                         ? stream.substring(ReservedNames.NOTICE_PREFIX.length())
                         : stream,
                 event.partitionKey());
+    }
+
+    /// {@return the range in which a shared group has this stream} Stored positions depend on the
+    /// node's function, so it never changes.
+    int sharedRange() {
+        int hash = stream.hashCode();
+        if (!partitionKey.equals(stream)) {
+            hash = 31 * hash + partitionKey.hashCode();
+        }
+        hash = (hash ^ (hash >>> 16)) * 0x85EBCA6B;
+        hash = (hash ^ (hash >>> 13)) * 0xC2B2AE35;
+        return (int)
+                ((Integer.toUnsignedLong(hash ^ (hash >>> 16)) * RangeHandler.SHARED_RANGES)
+                        >>> Integer.SIZE);
     }
 
     /// {@return 32 hexadecimal digits} Names can be too long for an index, and a collation can take

@@ -16,7 +16,10 @@ import io.ridgeline.client.projection.PositionTables.Phase;
 import io.ridgeline.client.projection.PositionTables.Row;
 import io.ridgeline.client.projection.ProjectionStatus.State;
 import java.sql.SQLException;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -45,11 +48,18 @@ final class Supervisor implements Session.Listener, FreshStartListener {
     /// A pool can block for much longer before it reports an outage.
     private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+    /// Waits for a write ask for skipped events no more often.
+    private static final long SKIPS_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    /// The state of the version's own tables.
+    private record Stored(List<Row> rows, VersionFacts facts, List<String> gaps) {}
+
     private final RidgelineClient client;
     private final Definition definition;
     private final Database database;
     private final VersionSchemas schemas;
     private final Housekeeping housekeeping;
+    private final SkipCheck skips;
     private final Semaphore news = new Semaphore(0);
 
     private final KnownRows known = new KnownRows();
@@ -60,11 +70,17 @@ final class Supervisor implements Session.Listener, FreshStartListener {
     private volatile @Nullable ProjectionException outage;
     private volatile @Nullable ProjectionException obstacle;
     private volatile @Nullable Long readsSinceNanos;
+    private volatile @Nullable Stored stored;
+    private volatile long skipsAskedAtNanos = System.nanoTime() - SKIPS_NANOS;
 
     private final Lock stepping = new ReentrantLock();
 
     // Guarded by the lock.
     private @Nullable Session session;
+
+    /// That of the last session.
+    private @Nullable Binding binding;
+
     private boolean isPrepared;
     private boolean isAdmitted;
 
@@ -78,6 +94,7 @@ final class Supervisor implements Session.Listener, FreshStartListener {
         this.database = database;
         schemas = new VersionSchemas(database, definition);
         housekeeping = new Housekeeping(client, definition, database, schemas);
+        skips = new SkipCheck(client, definition, database);
     }
 
     /// Takes the first step, and leaves the others to a thread.
@@ -123,6 +140,7 @@ final class Supervisor implements Session.Listener, FreshStartListener {
                 news.drainPermits();
                 step();
                 if (!isClosed && stop == null && outage == null) {
+                    watchGroup();
                     housekeeping.runIfDue();
                 }
             }
@@ -175,8 +193,20 @@ final class Supervisor implements Session.Listener, FreshStartListener {
         if (stop != null) {
             return;
         }
+        Binding own = new Binding(facts().id(), database.name());
+        if (!own.equals(binding)) {
+            endSession();
+        }
+        GroupStatus group = session == null ? claimGroup(own, rows) : null;
+        if (session == null && group == null) {
+            return;
+        }
         if (!isAdmitted) {
             rows = admit(rows);
+        }
+        if (group != null) {
+            skips.reset();
+            checkSkips(group);
         }
         if (rows.stream().allMatch(row -> row.phase().isLive())) {
             isReady = true;
@@ -185,12 +215,158 @@ final class Supervisor implements Session.Listener, FreshStartListener {
         }
         if (session == null) {
             Session next = new Session(definition, database, this);
-            next.start(client);
+            next.start(Session.groupOf(client, definition, labels(own)));
             session = next;
         } else {
             session.storeProgress(rows);
         }
         obstacle = session.problem().map(Supervisor::wrap).orElse(null);
+    }
+
+    private VersionFacts facts() {
+        return Objects.requireNonNull(stored).facts();
+    }
+
+    private List<String> gaps() {
+        Stored last = stored;
+        return last == null ? List.of() : last.gaps();
+    }
+
+    private Map<String, String> labels(Binding own) {
+        Map<String, String> labels = new HashMap<>();
+        labels.put(ProjectionVersion.LABEL, definition.name());
+        labels.put(Binding.LABEL, own.label());
+        if (!gaps().isEmpty()) {
+            labels.put(ProjectionVersion.NEEDS_REBUILD, "true");
+        }
+        return labels;
+    }
+
+    /// {@return the group, which it creates if needed; null if it must not be joined now}
+    private @Nullable GroupStatus claimGroup(Binding own, List<Row> rows) {
+        GroupStatus group;
+        try {
+            group = client.groups().status(definition.group());
+        } catch (NotFoundException e) {
+            Session.groupOf(client, definition, labels(own)).create();
+            group = client.groups().status(definition.group());
+        }
+        // After a rebuild in place, the other members are about to find the new tables, too.
+        boolean wasOwn = binding != null && binding.equals(Binding.of(group).orElse(null));
+        try {
+            boolean wasFed = rows.stream().anyMatch(row -> row.generation() > 0);
+            obstacle = wasOwn ? null : own.obstacle(group, definition, wasFed).orElse(null);
+        } catch (ProjectionException refusal) {
+            stop(refusal);
+            return null;
+        }
+        if (obstacle != null) {
+            isReady = false;
+            isAdmitted = false;
+            return null;
+        }
+        binding = own;
+        return group;
+    }
+
+    private void checkSkips(GroupStatus group) throws Exception {
+        long count = group.clusterSkippedEvents();
+        if (!skips.hasChecked(count)) {
+            skips.run(count, facts());
+            readStored();
+            skips.markChecked(count);
+        }
+    }
+
+    /// Notices skips, and another database that has joined at the same moment. It calls the cluster
+    /// without the lock, which a close needs.
+    private void watchGroup() {
+        Session current;
+        Binding own;
+        stepping.lock();
+        try {
+            current = session;
+            own = binding;
+        } finally {
+            stepping.unlock();
+        }
+        if (current == null || own == null || current.problem().isPresent()) {
+            return;
+        }
+        try {
+            GroupStatus group = client.groups().status(definition.group());
+            if (!Binding.of(group).orElse(own).equals(own)) {
+                leaveToOtherTables(current);
+                return;
+            }
+            checkSkips(group);
+            Map<String, String> labels = new HashMap<>(group.labels());
+            labels.remove(ProjectionVersion.NEEDS_REBUILD);
+            labels.putAll(labels(own));
+            if (!labels.equals(group.labels())) {
+                client.groups().setLabels(definition.group(), labels);
+            }
+        } catch (Exception e) {
+            // The next step or the member reports an outage.
+            LOG.log(System.Logger.Level.DEBUG, definition + " cannot check its group", e);
+        }
+    }
+
+    private void leaveToOtherTables(Session displaced) {
+        stepping.lock();
+        try {
+            if (displaced.equals(session)) {
+                isReady = false;
+                isAdmitted = false;
+                endSession();
+            }
+        } finally {
+            stepping.unlock();
+        }
+    }
+
+    /// Waits until the tables and the warnings reflect the skips that the cluster has acknowledged.
+    ///
+    /// @param isExact false to accept an answer that another wait has just got
+    /// @return false if the time is over
+    boolean awaitSkips(boolean isExact, Deadline deadline) {
+        if (!isExact && System.nanoTime() - skipsAskedAtNanos < SKIPS_NANOS) {
+            return true;
+        }
+        skipsAskedAtNanos = System.nanoTime();
+        while (isReady
+                && !skips.hasChecked(
+                        client.groups().status(definition.group()).clusterSkippedEvents())) {
+            news.release();
+            if (!deadline.pause()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /// {@return the rows of all ranges; none if the tables are incomplete}
+    private List<Row> readStored() throws Exception {
+        Optional<Stored> found =
+                database.inside(
+                        false,
+                        sql -> {
+                            List<Row> rows = PositionTables.readAll(sql);
+                            List<String> gaps = Gaps.warnings(sql);
+                            return VersionFacts.read(sql)
+                                    .map(facts -> new Stored(rows, facts, gaps));
+                        });
+        if (found.isEmpty()) {
+            return List.of();
+        }
+        for (String gap : found.get().gaps()) {
+            if (!gaps().contains(gap)) {
+                LOG.log(System.Logger.Level.WARNING, definition + ": " + gap);
+            }
+        }
+        stored = found.get();
+        database.setUtc(found.get().facts().isUtc());
+        return found.get().rows();
     }
 
     /// {@return the rows of all ranges} It creates the tables if they are missing, and begins anew
@@ -203,7 +379,7 @@ final class Supervisor implements Session.Listener, FreshStartListener {
             endSession();
             schemas.prepare(replacesTables);
             replacesTables = false;
-            rows = database.inside(false, PositionTables::readAll);
+            rows = readStored();
             if (!isPrepared) {
                 // An operator has repaired whatever kept the tables from being created.
                 stop = null;
@@ -228,7 +404,7 @@ final class Supervisor implements Session.Listener, FreshStartListener {
     private List<Row> readOrNone() throws Exception {
         readsSinceNanos = System.nanoTime();
         try {
-            return database.inside(false, PositionTables::readAll);
+            return readStored();
         } catch (SQLException | RuntimeException e) {
             if (SqlFailures.mayPass(e)) {
                 throw e;
@@ -424,14 +600,12 @@ final class Supervisor implements Session.Listener, FreshStartListener {
             waiting = new ProjectionException(ErrorCode.UNAVAILABLE, "it does not answer");
         }
         boolean ready = isReady;
+        List<String> warnings =
+                Stream.concat(gaps().stream(), housekeeping.warnings().stream()).toList();
         return waiting != null
-                ? new ProjectionStatus(
-                        State.WAITING_FOR_DATABASE, ready, waiting, housekeeping.warnings())
+                ? new ProjectionStatus(State.WAITING_FOR_DATABASE, ready, waiting, warnings)
                 : new ProjectionStatus(
-                        ready ? State.RUNNING : State.CATCHING_UP,
-                        ready,
-                        obstacle,
-                        housekeeping.warnings());
+                        ready ? State.RUNNING : State.CATCHING_UP, ready, obstacle, warnings);
     }
 
     @Override

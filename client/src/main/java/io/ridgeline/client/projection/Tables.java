@@ -8,23 +8,28 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Instant;
+import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The tables of one version of a projection, during one transaction. Statements name them without
 /// a schema. For the thread of that transaction only.
 ///
 /// Arguments are bound with `setObject`. An `Instant` becomes a time in UTC, and an enum its name.
+/// The time zone of the transaction is UTC, too.
 public final class Tables {
     private final Connection connection;
     private @Nullable PreparedStatement batch;
     private String batchSql = "";
     private String comment = "";
     private Flushable pending = () -> {};
+    private Consumer<String> guard = statement -> {};
     private boolean isCatchingUp;
+    private boolean bindsLocalTimes;
 
     /// Converts a row of a query's result to an object.
     ///
@@ -43,7 +48,7 @@ public final class Tables {
     ///
     /// @return the number of rows that it has changed
     public int update(String sql, @Nullable Object... arguments) throws SQLException {
-        try (PreparedStatement statement = connection().prepareStatement(comment + sql)) {
+        try (PreparedStatement statement = prepare(sql)) {
             bind(statement, arguments);
             return statement.executeUpdate();
         }
@@ -56,7 +61,7 @@ public final class Tables {
     public void batch(String sql, @Nullable Object... arguments) throws SQLException {
         PreparedStatement statement = batch;
         if (statement == null || !sql.equals(batchSql)) {
-            statement = connection().prepareStatement(comment + sql);
+            statement = prepare(sql);
             batch = statement;
             batchSql = sql;
         }
@@ -69,7 +74,7 @@ public final class Tables {
     /// @param <T> the type of a row
     public <T extends @Nullable Object> List<T> query(
             String sql, RowMapper<T> mapper, @Nullable Object... arguments) throws SQLException {
-        try (PreparedStatement statement = connection().prepareStatement(comment + sql)) {
+        try (PreparedStatement statement = prepare(sql)) {
             bind(statement, arguments);
             try (ResultSet row = statement.executeQuery()) {
                 List<T> rows = new ArrayList<>();
@@ -95,6 +100,21 @@ public final class Tables {
     /// Drivers keep prepared statements by their text, which has other columns in another schema.
     void setSchema(String schema) {
         comment = "/* " + schema + " */ ";
+    }
+
+    private PreparedStatement prepare(String sql) throws SQLException {
+        guard.accept(sql);
+        return connection().prepareStatement(comment + sql);
+    }
+
+    /// @param check throws for a statement that must not run
+    void setGuard(Consumer<String> check) {
+        guard = check;
+    }
+
+    /// MariaDB's driver would convert a time with an offset to the zone of the JVM.
+    void setBindsLocalTimes(boolean value) {
+        bindsLocalTimes = value;
     }
 
     void setCatchingUp(boolean value) {
@@ -141,13 +161,14 @@ public final class Tables {
         }
     }
 
-    private static void bind(PreparedStatement statement, @Nullable Object[] arguments)
+    private void bind(PreparedStatement statement, @Nullable Object[] arguments)
             throws SQLException {
         statement.clearParameters();
         for (int i = 0; i < arguments.length; i++) {
             Object value = arguments[i];
             if (value instanceof Instant time) {
-                value = time.atOffset(ZoneOffset.UTC);
+                OffsetDateTime utc = time.atOffset(ZoneOffset.UTC);
+                value = bindsLocalTimes ? utc.toLocalDateTime() : utc;
             } else if (value instanceof Enum<?> constant) {
                 value = constant.name();
             }

@@ -33,6 +33,11 @@ public interface Transactions {
     /// @throws Exception the exception of the work or of the database, which may be wrapped
     <T extends @Nullable Object> T run(Work<T> work) throws Exception;
 
+    /// Drops the ids that a framework has drawn from sequences in advance, as Hibernate does. A
+    /// projection calls it whenever its sequences may have been created anew or restored. A wrapper
+    /// must forward that call.
+    default void forgetCachedIds() {}
+
     /// {@return plain JDBC transactions, each on its own connection from a data source}
     ///
     /// @param source preferably a pool

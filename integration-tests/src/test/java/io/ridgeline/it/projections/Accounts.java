@@ -21,9 +21,11 @@ import io.ridgeline.client.projection.Transactions;
 import io.ridgeline.client.typed.TypedClient;
 import io.ridgeline.client.typed.TypedEvents;
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -121,6 +123,37 @@ final class Accounts implements AutoCloseable {
         try (Connection connection = pool.getConnection();
                 Statement statement = connection.createStatement()) {
             statement.execute(sql);
+        }
+    }
+
+    static String valueOf(DataSource pool, String query) throws SQLException {
+        try (Connection connection = pool.getConnection()) {
+            return valueOf(connection, query);
+        }
+    }
+
+    private static String valueOf(Connection connection, String query) throws SQLException {
+        try (Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery(query)) {
+            assertThat(row.next()).isTrue();
+            return String.valueOf(row.getString(1));
+        }
+    }
+
+    static List<String> valuesOnAllConnections(HikariDataSource pool, String query)
+            throws SQLException {
+        List<Connection> all = new ArrayList<>();
+        List<String> values = new ArrayList<>();
+        try {
+            while (all.size() < pool.getMaximumPoolSize()) {
+                all.add(pool.getConnection());
+                values.add(valueOf(all.getLast(), query));
+            }
+            return values;
+        } finally {
+            for (Connection connection : all) {
+                connection.close();
+            }
         }
     }
 

@@ -33,6 +33,7 @@ final class MariaDb implements AutoCloseable {
                                 "--bind-address=127.0.0.1",
                                 "--port=" + port,
                                 "--skip-grant-tables",
+                                "--character-set-server=latin1",
                                 "--innodb-log-file-size=8M")
                         .start();
         Accounts.until(() -> assertThat(server.err()).contains("ready for connections"));

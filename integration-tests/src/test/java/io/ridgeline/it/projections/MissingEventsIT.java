@@ -320,9 +320,8 @@ class MissingEventsIT {
     }
 
     private static String expected(Kind kind, Loss loss, Allowed allowed) {
-        if (kind.name().equals("live fold")
-                && (loss.remedy() == Allowed.TRIMMED || loss.name().endsWith("skipped"))) {
-            // It has applied these events before, and only an erasure takes them out again.
+        if (kind.name().equals("live fold") && loss.remedy() == Allowed.TRIMMED) {
+            // It has applied these events before, and a trim does not take them out again.
             return "abc";
         } else if (kind.name().equals("process") && loss.remedy() == Allowed.TRIMMED) {
             // Its option is for inputs. An instance needs the records of all its decisions.

@@ -70,6 +70,16 @@ class PostgresDependantsIT {
         until(() -> assertThat(Projections.of(client).get(accounts.name, 1).isRunning()).isFalse());
     }
 
+    /// Release 0.5.0 lets a script install one.
+    private void stopFirstVersionWithAnExtension() throws SQLException {
+        stopFirstVersion(start(1, "SELECT 1"));
+        execute(
+                "CREATE EXTENSION btree_gist SCHEMA "
+                        + schema
+                        + "; CREATE TABLE OLD.stays"
+                        + BOOKINGS);
+    }
+
     private void retireFirstVersion() {
         Projections.of(client).retire(accounts.name, 1, PATIENCE);
     }
@@ -124,7 +134,7 @@ class PostgresDependantsIT {
     @Test
     void anExtensionOfTheScriptStaysWhileOthersNeedIt() throws SQLException {
         String script = "CREATE EXTENSION IF NOT EXISTS btree_gist; CREATE TABLE stays" + BOOKINGS;
-        stopFirstVersion(start(1, script));
+        stopFirstVersionWithAnExtension();
         execute(script);
         start(2, script);
 
@@ -139,8 +149,8 @@ class PostgresDependantsIT {
     }
 
     @Test
-    void anExtensionThatOnlyTheVersionUsesIsDroppedWithIt() {
-        stopFirstVersion(start(1, "CREATE EXTENSION btree_gist; CREATE TABLE stays" + BOOKINGS));
+    void anExtensionThatOnlyTheVersionUsesIsDroppedWithIt() throws SQLException {
+        stopFirstVersionWithAnExtension();
         ReadModel next = start(2, "SELECT 1");
 
         retireFirstVersion();

@@ -131,6 +131,62 @@ class PostgresScriptsIT {
     }
 
     @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "CREATE TABLE IF NOT EXISTS HOME.totals (n INT)",
+                "CREATE INDEX ON HOME.orders (id)",
+                "CREATE TRIGGER t BEFORE UPDATE ON HOME.orders FOR EACH ROW EXECUTE FUNCTION suppress_redundant_updates_trigger()",
+                "CREATE OR REPLACE FUNCTION HOME.answer() RETURNS INT RETURN 0",
+                "ALTER TYPE HOME.state ADD VALUE 'closed'",
+                "GRANT SELECT ON HOME.orders TO PUBLIC",
+                "COMMENT ON TABLE HOME.orders IS 'mine'",
+                "DELETE FROM HOME.orders",
+                "CREATE SCHEMA HOME_more",
+                "CREATE TEMPORARY TABLE scratch (n INT)",
+                "CREATE EXTENSION btree_gist"
+            })
+    void aScriptCannotMakeOrChangeAnythingElse(String statement) throws SQLException {
+        String home = Accounts.valueOf(pool, "SELECT current_schema()");
+
+        assertFails(
+                ErrorCode.INVALID_REQUEST,
+                "not the version's own",
+                () -> start(statement.replace("HOME", home)));
+    }
+
+    @Test
+    void aForeignKeyToTheApplicationNeedsItsSchema() throws SQLException {
+        String plan = Accounts.valueOf(pool, "SELECT current_schema()") + ".plan";
+        Accounts.execute(pool, "CREATE TABLE plan (id INT PRIMARY KEY)");
+
+        assertFails(
+                ErrorCode.INVALID_REQUEST,
+                "write " + plan,
+                () -> start("CREATE TABLE t (id INT REFERENCES plan)"));
+        start("CREATE TABLE t (id INT REFERENCES " + plan + ")");
+    }
+
+    @Test
+    void theSettingsOfADumpDoNotOutlastIt() throws SQLException {
+        pool.getHikariConfigMXBean().setMaximumPoolSize(3);
+        String settings =
+                "SELECT concat_ws(' ', current_setting('search_path'), current_setting('lock_timeout'), current_setting('row_security'), current_user)";
+        String before = Accounts.valueOf(pool, settings);
+
+        start(
+                        """
+                        SET lock_timeout = '1s';
+                        SET row_security = off;
+                        CREATE TABLE t (id INT);
+                        SELECT pg_catalog.set_config('search_path', '', false);
+                        SET ROLE pg_monitor;
+                        """)
+                .close();
+
+        assertThat(Accounts.valuesOnAllConnections(pool, settings)).containsOnly(before);
+    }
+
+    @ParameterizedTest
     @CsvSource(
             delimiter = '|',
             value = {

@@ -1,5 +1,6 @@
 package io.ridgeline.quarkus;
 
+import io.ridgeline.adapter.HibernateIds;
 import jakarta.enterprise.inject.Instance;
 import jakarta.inject.Singleton;
 import jakarta.persistence.EntityManager;
@@ -18,6 +19,13 @@ public final class JpaChanges implements JtaTransactions.PendingChanges {
     public void flush() {
         if (entities.isResolvable()) {
             entities.get().flush();
+        }
+    }
+
+    @Override
+    public void forgetCachedIds() {
+        if (entities.isResolvable()) {
+            HibernateIds.forget(entities.get().getEntityManagerFactory());
         }
     }
 }

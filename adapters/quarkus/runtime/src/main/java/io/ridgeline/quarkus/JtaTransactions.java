@@ -29,6 +29,9 @@ public final class JtaTransactions implements Transactions {
     public interface PendingChanges {
         /// Sends them to the database.
         void flush();
+
+        /// See [Transactions#forgetCachedIds].
+        void forgetCachedIds();
     }
 
     /// Quarkus calls it before Agroal's own synchronization, which returns the connection.
@@ -74,6 +77,11 @@ public final class JtaTransactions implements Transactions {
                 manager.resume(outer);
             }
         }
+    }
+
+    @Override
+    public void forgetCachedIds() {
+        pending.forEach(PendingChanges::forgetCachedIds);
     }
 
     private <T extends @Nullable Object> T runInNew(Work<T> work) throws Exception {
