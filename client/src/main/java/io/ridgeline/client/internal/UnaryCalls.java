@@ -23,7 +23,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -41,11 +43,15 @@ public final class UnaryCalls {
     private final ClientOptions options;
     private final ShortReads shortReads;
 
+    /// The end of the loop drops their next attempts, and their callers would wait for ever.
+    private final Set<Call<?, ?>> unfinished = ConcurrentHashMap.newKeySet();
+
     public UnaryCalls(EventLoop loop, Nodes nodes, ClientOptions options) {
         this.loop = loop;
         this.nodes = nodes;
         this.options = options;
         this.shortReads = new ShortReads(loop, options.security());
+        loop.terminationFuture().addListener(ended -> unfinished.forEach(Call::cancel));
     }
 
     /// {@return the time for a call with all its attempts}
@@ -265,8 +271,14 @@ public final class UnaryCalls {
         return found;
     }
 
-    private static <R> CompletableFuture<R> start(Call<?, R> call) {
-        call.attempt(1, null);
+    private <R> CompletableFuture<R> start(Call<?, R> call) {
+        unfinished.add(call);
+        var unused = call.result.whenComplete((answer, failure) -> unfinished.remove(call));
+        if (loop.isTerminated()) {
+            call.cancel();
+        } else {
+            call.attempt(1, null);
+        }
         return call.result;
     }
 
@@ -320,6 +332,15 @@ public final class UnaryCalls {
                         },
                         failure -> onFailure(node, attempt, locate(failure, node), last));
             }
+        }
+
+        private void cancel() {
+            result.completeExceptionally(
+                    Failure.of(
+                                    ErrorCode.CANCELLED,
+                                    isCommand ? Outcome.UNKNOWN : Outcome.NOTHING_HAPPENED,
+                                    "the client was closed")
+                            .toException());
         }
 
         private void fail(Failure reason) {

@@ -69,6 +69,7 @@ final class Housekeeping {
             isFailing = false;
         } catch (Exception e) {
             if (!isFailing
+                    && !client.isClosed()
                     && !SqlFailures.mayPass(e)
                     && !(e instanceof RidgelineException known && Projections.mayPass(known))) {
                 LOG.log(
