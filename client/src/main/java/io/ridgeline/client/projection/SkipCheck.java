@@ -71,7 +71,7 @@ final class SkipCheck {
                 database.inside(false, sql -> Gaps.between(sql, Long.MIN_VALUE, Long.MAX_VALUE));
         for (RecordedEvent placeholder : skipped) {
             if (!isRecorded(known, placeholder)) {
-                database.inside(true, sql -> record(sql, placeholder));
+                database.inside(true, sql -> recordSkip(sql, placeholder));
             }
         }
         database.inside(true, sql -> VersionFacts.setCheckedSkips(sql, count));
@@ -82,7 +82,7 @@ final class SkipCheck {
         return kind == Kind.SKIPPED || kind == Kind.APPLIED;
     }
 
-    private boolean record(Tables sql, RecordedEvent placeholder) throws SQLException {
+    private boolean recordSkip(Tables sql, RecordedEvent placeholder) throws SQLException {
         StreamId stream = StreamId.of(placeholder);
         int range = definition.isByStream() ? stream.sharedRange() : 0;
         Row row = PositionTables.lock(sql, List.of(range)).get(range);
