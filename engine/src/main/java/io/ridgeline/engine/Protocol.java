@@ -61,6 +61,9 @@ public final class Protocol {
     /// From this log version on, nodes enforce registered schemas by default.
     public static final int ENFORCED_SCHEMAS = 9;
 
+    /// The first version in which the prefix of a group can stand for all tenants.
+    public static final int ANY_TENANT = 9;
+
     /// The supported versions. A release that raises the highest one keeps the one before, so that
     /// nodes can be upgraded one after the other.
     public static final ProtocolVersions VERSIONS = new ProtocolVersions(1, 9);

@@ -154,9 +154,10 @@ public final class TestStore implements AutoCloseable {
     }
 
     /// Moves the [#clock] of the application and of all nodes ahead. It stops at each timer on the
-    /// way until the groups have reacted, so the timers that they set can fire, too. Finally it
-    /// waits until retention has deleted the events that are due. Events that a consumer group has
-    /// not handled are not due. Timeouts and the leases of members do not notice the jump.
+    /// way until the groups have reacted, so the timers that they set can fire, too. After 1,000
+    /// stops, it goes the rest in one step. Finally it waits until retention has deleted the events
+    /// that are due. Events that a consumer group has not handled are not due. Timeouts and the
+    /// leases of members do not notice the jump.
     ///
     /// @throws AssertionError if a group that has members is still behind 30 seconds after a stop
     /// @throws IllegalArgumentException if the time is negative, or leads beyond 2089
@@ -186,7 +187,7 @@ public final class TestStore implements AutoCloseable {
     private void stopAtTimers(Duration target) {
         // A process may not have set its first timers yet. Other handlers may block on purpose.
         new IdleGroups(client, clients, IDLE_TIMEOUT).awaitProcesses();
-        for (int stops = 0; ; stops++) {
+        for (int stops = 0; stops < STOPS_MAX; stops++) {
             Duration next =
                     client.timers().list().stream()
                             .filter(timer -> !timer.isPaused())
@@ -195,10 +196,6 @@ public final class TestStore implements AutoCloseable {
                             .orElse(null);
             if (next == null || next.compareTo(target) > 0) {
                 return;
-            } else if (stops == STOPS_MAX) {
-                throw new IllegalStateException(
-                        "the clock has stopped at %d timers, and further ones are due; advance it by less at a time"
-                                .formatted(STOPS_MAX));
             }
             setLead(Collections.max(List.of(lead, next)));
             new IdleGroups(client, clients, IDLE_TIMEOUT).awaitActive();

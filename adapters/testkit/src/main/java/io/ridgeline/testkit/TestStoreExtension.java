@@ -124,6 +124,9 @@ final class TestStoreExtension
         Annotated annotated = Annotated.around(context);
         if (annotated.test().resetEachTest()) {
             annotated.makeEmpty(context);
+        } else {
+            // A nested class may have paused the same context.
+            annotated.resumeSpring(context);
         }
     }
 

@@ -26,6 +26,11 @@ public record ProcessNames(String process) {
                 .filter(it -> prefixes.equals(List.of(it.inboxPrefix())));
     }
 
+    /// {@return whether a group has the name of the router of some process}
+    public static boolean isRouter(String group) {
+        return ROUTER.matcher(group).matches();
+    }
+
     /// {@return a key, or a digest if it cannot be part of a stream's name} Keys come from the data
     /// of events, and a refused one would stop the routing for all instances.
     public static String usable(String key) {

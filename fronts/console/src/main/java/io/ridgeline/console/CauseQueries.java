@@ -2,6 +2,7 @@ package io.ridgeline.console;
 
 import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.api.forms.Ids;
+import io.ridgeline.client.Read;
 import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.RidgelineException;
@@ -74,9 +75,8 @@ final class CauseQueries {
     }
 
     /// {@return a [ScanStep] for the events that those with the given `ids` have caused, directly
-    /// or not} It looks only forward in the cluster order, where an effect follows the cause that
-    /// its writer has read. It misses those that lie before their cause, as imported events and
-    /// events without a commit time can.
+    /// or not} It looks forward in the cluster order, where an effect follows the cause that its
+    /// writer has read. For imported events, the page begins at the oldest one.
     static JsonFields effects(RidgelineClient client, Parameters parameters, EventDecoder decoder) {
         Set<UUID> known = new HashSet<>();
         for (String id : parameters.list("ids")) {
@@ -86,10 +86,11 @@ final class CauseQueries {
                                     new IllegalArgumentException(
                                             "ids has '%s'; enter whole UUIDs".formatted(id))));
         }
+        Read all = client.read(Source.all()).processStreams();
         return ScanStep.forward(
-                client.read(Source.all())
-                        .processStreams()
-                        .afterOrdinal(parameters.ordinal("after")),
+                parameters.text("after").isEmpty()
+                        ? all
+                        : all.afterOrdinal(parameters.ordinal("after")),
                 event -> {
                     Optional<UUID> cause =
                             Causation.of(event.metadataText()).cause().filter(known::contains);

@@ -3,6 +3,7 @@ package io.ridgeline.console;
 import io.ridgeline.admin.json.GroupJson;
 import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.api.forms.Prefixes;
+import io.ridgeline.api.forms.ProcessNames;
 import io.ridgeline.api.forms.ReservedNames;
 import io.ridgeline.client.GroupStatus;
 import io.ridgeline.client.Groups;
@@ -13,6 +14,7 @@ import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /// Tells how far each consumer group has got with one event. Groups keep no record of single
 /// events, so this follows from their checkpoints and their parked streams.
@@ -54,8 +56,19 @@ final class DeliveryStates {
             return new JsonFields().put("kind", "placeholder");
         }
         DeliveryStates progress = new DeliveryStates(client.groups(), event);
+        List<GroupStatus> all = client.groups().list();
+        Optional<ProcessNames> process =
+                all.stream()
+                        .flatMap(each ->
+                                ProcessNames.ofDecisions(each.name(), each.streamPrefixes())
+                                        .stream())
+                        .filter(each -> event.partitionKey().startsWith(each.eventsPrefix()))
+                        .findFirst();
         List<GroupStatus> selecting =
-                client.groups().list().stream().filter(progress::maySelect).toList();
+                all.stream()
+                        .filter(progress::maySelect)
+                        .filter(each -> process.isEmpty() || asksFor(each, process.get()))
+                        .toList();
         List<JsonFields> items = new ArrayList<>();
         for (GroupStatus group : selecting.subList(0, Math.min(selecting.size(), GROUPS_MAX))) {
             try {
@@ -65,6 +78,16 @@ final class DeliveryStates {
             }
         }
         return new JsonFields().put("items", items).put("total", selecting.size());
+    }
+
+    /// The nodes leave out the streams of a process unless a group names them.
+    private static boolean asksFor(GroupStatus group, ProcessNames process) {
+        return ProcessNames.isRouter(group.name())
+                || !group.source().equals(Source.all())
+                || (group.streamPrefixes().isEmpty()
+                        ? !group.types().isEmpty() || !group.tags().isEmpty()
+                        : group.streamPrefixes().stream()
+                                .anyMatch(each -> each.startsWith(process.process() + "/")));
     }
 
     /// Ignores queries and patterns, which only the nodes evaluate.

@@ -143,7 +143,7 @@ class ConsoleMeaningIT {
                 "{\"iss\":\"%s\",\"aud\":\"ridgeline\",\"sub\":\"eve\",\"groups\":[\"ridgeline-reader\"],\"iat\":1,\"exp\":%d}"
                         .formatted(
                                 ISSUER,
-                                Instant.now().minus(CLOCK_SKEW).plusSeconds(15).getEpochSecond());
+                                Instant.now().minus(CLOCK_SKEW).plusSeconds(20).getEpochSecond());
         String signed =
                 base64.encodeToString("{\"alg\":\"RS256\"}".getBytes(StandardCharsets.UTF_8))
                         + "."
@@ -158,7 +158,7 @@ class ConsoleMeaningIT {
                 "events?stream=private-1");
         browser.awaitText(ROWS, "Told");
 
-        browser.awaitText(".login [role=alert]", "expired");
+        browser.awaitText(".login [role=alert]", "no longer valid");
         assertThat(browser.texts("body").getFirst()).doesNotContain("Told");
     }
 

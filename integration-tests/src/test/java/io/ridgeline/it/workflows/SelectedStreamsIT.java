@@ -43,7 +43,9 @@ class SelectedStreamsIT {
                 .append("in-7", List.of(new Orders.Told("7", "arm")))
                 .send();
         store.advance(Orders.TIMEOUT);
-        Stream.of("order-1", "box-0", "acme/box-1", "bolt/box-2", "acme/old/box-3", "acme/events/4")
+        // It follows the events of the process in their partition.
+        client.append("order-1").partitionKey("orders/events/7").event("Made", "{}").send();
+        Stream.of("box-0", "acme/box-1", "bolt/box-2", "acme/old/box-3", "acme/events/4")
                 .forEach(
                         stream -> client.append(stream).event(EventData.json("Made", "{}")).send());
         store.awaitIdle();
@@ -87,6 +89,12 @@ class SelectedStreamsIT {
                 .containsExactlyInAnyOrderElementsOf(expected);
         assertThat(subscribed).containsExactlyInAnyOrderElementsOf(expected);
         assertThat(consumed).containsExactlyInAnyOrderElementsOf(expected);
+    }
+
+    /// Such readers check that no sequence is missing.
+    @Test
+    void readersOfPartitionsPassTheEventsOfAProcess() {
+        assertThat(client.read(Source.all()).unordered().stream()).hasSize(7);
     }
 
     @Test

@@ -74,24 +74,17 @@ final class GroupHolds {
         }
     }
 
-    /// A stream that is being retried lies behind the checkpoint at an unknown place, so its group
-    /// then keeps everything that it selects. Events that are being retried are listed.
+    /// Parked streams, and those that are being retried, lie behind the checkpoint. If their list
+    /// may be incomplete, the group keeps everything that it selects.
     private static GroupHold holdOf(GroupStatus group, GroupService groups) {
-        boolean isByEvent = group.getDefinition().getMode() == GroupMode.GROUP_MODE_BY_EVENT;
-        boolean isKnown = isByEvent || group.getRetryingStreams() == 0;
-        Map<StreamKey, Long> parked =
-                isKnown && group.getParkedStreams() + group.getRetryingStreams() > 0
-                        ? firstParked(group, groups)
-                        : Map.of();
-        if (!isByEvent && isKnown && group.getParkedStreams() > 0) {
+        Map<StreamKey, Long> parked = behind(group) > 0 ? firstParked(group, groups) : Map.of();
+        boolean isKnown = true;
+        if (group.getDefinition().getMode() != GroupMode.GROUP_MODE_BY_EVENT && behind(group) > 0) {
             GroupStatus later =
                     ask(
                             groups::get,
                             GetGroupRequest.newBuilder().setGroup(group.getName()).build());
-            isKnown =
-                    later.getRetryingStreams() == 0
-                            && later.getParkedStreams() == parked.size()
-                            && group.getParkedStreams() == parked.size();
+            isKnown = behind(group) == parked.size() && behind(later) == parked.size();
         }
         return new GroupHold(
                 group.getName(),
@@ -99,6 +92,10 @@ final class GroupHolds {
                 GroupSelection.createdOrdinal(group.getCreatedMicros()),
                 isKnown ? group.getCheckpointOrdinal() : -1,
                 parked);
+    }
+
+    private static int behind(GroupStatus group) {
+        return group.getParkedStreams() + group.getRetryingStreams();
     }
 
     /// {@return the ordinal of the first parked event of each stream} A trim cannot pass it.

@@ -16,7 +16,8 @@ final class EventLines {
 
     /// {@return all events of a cluster, ordered by partition and sequence}
     static List<String> of(RidgelineClient client) {
-        try (Stream<RecordedEvent> events = client.read(Source.all()).unordered().stream()) {
+        try (Stream<RecordedEvent> events =
+                client.read(Source.all()).processStreams().unordered().stream()) {
             return events.map(RecordedEvent::detach)
                     .sorted(
                             Comparator.comparingInt(RecordedEvent::partition)

@@ -4,6 +4,7 @@ import static io.ridgeline.api.forms.ReservedNames.PROJECTION_LABEL;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.ridgeline.api.forms.Prefixes;
+import io.ridgeline.api.forms.ProcessNames;
 import io.ridgeline.api.forms.ReservedNames;
 import io.ridgeline.api.v1.Filter;
 import io.ridgeline.api.v1.GroupAffinity;
@@ -280,12 +281,10 @@ public final class GroupSelection {
                         || definition.getStream().equals(NoticeStreams.subjectOf(event.stream())));
     }
 
-    /// The router of a process gets its streams, whatever its filter.
+    /// A router needs the timers of its process, and may take the events of other processes.
     private boolean isOfUnnamedProcess(Transaction transaction, Events event) {
         String process = ProcessEvents.processOf(transaction, event);
-        return process != null
-                && !filter.asksFor(process)
-                && !group.startsWith(process + ".router");
+        return process != null && !filter.asksFor(process) && !ProcessNames.isRouter(group);
     }
 
     TrimmedEvents trimmedEvents() {

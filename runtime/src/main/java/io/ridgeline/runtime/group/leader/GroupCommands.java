@@ -2,6 +2,7 @@ package io.ridgeline.runtime.group.leader;
 
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.UnknownFieldSet;
+import io.ridgeline.api.forms.Prefixes;
 import io.ridgeline.api.v1.AdvanceGroupRequest;
 import io.ridgeline.api.v1.ChangeGroupAccessRequest;
 import io.ridgeline.api.v1.CreateGroupRequest;
@@ -20,6 +21,7 @@ import io.ridgeline.api.v1.ResumeGroupRequest;
 import io.ridgeline.api.v1.RetryParkedStreamsRequest;
 import io.ridgeline.api.v1.RetryPolicy;
 import io.ridgeline.api.v1.SkipParkedEventsRequest;
+import io.ridgeline.engine.Protocol;
 import io.ridgeline.engine.group.leader.Group;
 import io.ridgeline.engine.group.leader.GroupLeader;
 import io.ridgeline.runtime.access.FairShare;
@@ -151,7 +153,11 @@ final class GroupCommands {
                     GroupLeader.GROUPS_MAX - leader.groups().size());
         }
         if (wanted.isByEvent() && !GroupStream.hasFinishedUpgrade(statuses.context())) {
-            throw GroupRefusals.unfinishedUpgrade(create.getGroup());
+            throw GroupRefusals.unfinishedUpgrade(create.getGroup(), "a group by event");
+        } else if (wanted.definition().getFilter().getStreamPrefixesList().stream()
+                        .anyMatch(Prefixes::hasAnyTenant)
+                && GroupStream.logVersion(statuses.context()) < Protocol.ANY_TENANT) {
+            throw GroupRefusals.unfinishedUpgrade(create.getGroup(), "a prefix for all tenants");
         }
         RetryPolicy retries = merged(defaults(wanted), create, wanted);
         reserve(create.getGroup(), wanted);

@@ -64,12 +64,12 @@ public final class GroupRefusals {
                 Map.of("group", group, "exists", "true"));
     }
 
-    static RefusedException unfinishedUpgrade(String group) {
+    static RefusedException unfinishedUpgrade(String group, String feature) {
         return of(
                 ErrorCode.COMMAND_REFUSED,
                 group,
-                "cannot create group %s: the last release could not read a group by event; run 'ridgeline upgrade finish' first"
-                        .formatted(group));
+                "cannot create group %s: the last release could not read %s; run 'ridgeline upgrade finish' first"
+                        .formatted(group, feature));
     }
 
     static RefusedException cannotAdvance(Group group) {

@@ -37,8 +37,7 @@ final class ParkedCommands {
         boolean isByEvent = group.settings().isByEvent();
         List<ParkedStream> page =
                 after(group, request.getPageToken())
-                        .filter(each ->
-                                each.isParked() || (isByEvent && request.getIncludeRetrying()))
+                        .filter(each -> each.isParked() || request.getIncludeRetrying())
                         .limit(limit + 1L)
                         .toList();
         ListParkedStreamsResponse.Builder response = ListParkedStreamsResponse.newBuilder();

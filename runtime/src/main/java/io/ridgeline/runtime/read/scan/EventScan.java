@@ -165,9 +165,11 @@ public abstract sealed class EventScan implements AutoCloseable permits SerialSc
     final boolean deliver(
             PartitionCursor cursor, Transaction transaction, Events event, long passed) {
         boolean goesOn = true;
-        if (!scope.access().canSee(event) || isUnrequested(event)) {
+        if (!scope.access().canSee(event)
+                || isUnrequested(event)
+                || isOfUnnamedProcess(transaction, event)) {
             cursor.onGap();
-        } else if (scope.filter().matches(event) && !isOfUnnamedProcess(transaction, event)) {
+        } else if (scope.filter().matches(event)) {
             eventsLeft--;
             goesOn = sink.accept(cursor.toStored(transaction, event));
         }

@@ -143,7 +143,7 @@ function findEffects(event, context) {
   function again() {
     const isSettled = !mayFollowEffects(event) || found.size === foundBeforePass;
     foundBeforePass = found.size;
-    return isSettled ? null : { after: '-1' };
+    return isSettled ? null : { after: '' };
   }
 
   /** @param {EventRow & {cause: string}} effect */
