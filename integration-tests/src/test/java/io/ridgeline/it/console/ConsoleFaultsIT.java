@@ -209,7 +209,7 @@ class ConsoleFaultsIT {
 
     @Test
     void signingOutNeedsNoNode() {
-        open("events");
+        open("events?stream=order-1");
         browser.awaitText("body", "order-1", "alice");
         link.cut(0, 1);
 

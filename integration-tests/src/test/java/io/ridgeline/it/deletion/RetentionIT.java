@@ -187,6 +187,34 @@ class RetentionIT {
 
     @Test
     @Tag("ci")
+    void aStreamThatWaitsForItsNextAttemptHoldsOnlyItsOwnEvents() {
+        append("wait-good", 3);
+        append("wait-bad", 3);
+        try (GroupMember _ =
+                client.group("patient")
+                        .streamPrefix("wait-")
+                        .shared()
+                        .backoff(Duration.ofHours(1), Duration.ofHours(1))
+                        .listener(new GroupMember.Listener() {})
+                        .start(event -> {
+                            if (event.stream().equals("wait-bad")) {
+                                throw new IllegalStateException("not yet");
+                            }
+                        })) {
+            until(() -> assertThat(client.groups().status("patient").retryingStreams()).isOne());
+            RetentionRule rule = RetentionRule.ofPrefix("wait-").withMaxCount(1);
+            client.retention().set(rule);
+
+            awaitVersions("wait-good", 2L);
+            awaitRound();
+            assertThat(versions("wait-bad")).hasSize(3);
+        }
+        client.groups().delete("patient", false);
+        awaitVersions("wait-bad", 2L);
+    }
+
+    @Test
+    @Tag("ci")
     void aRuleWaitsForAGroupAndForItsParkedStreams() {
         client.group("slow").streamPrefix("held-").shared().attempts(1).create();
         append("held-good", 3);
