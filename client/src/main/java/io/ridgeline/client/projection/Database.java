@@ -77,15 +77,13 @@ final class Database {
     <T extends @Nullable Object> T inside(Tables sql, boolean holdsLocks, Work<T> work)
             throws Exception {
         Connection connection = sql.connection();
-        boolean inUtc = isUtc;
         Dialect.Restore restore =
                 dialect()
                         .enter(
                                 sql,
                                 schema(),
                                 holdsLocks ? definition.idleMax() : Duration.ZERO,
-                                inUtc);
-        sql.setBindsLocalTimes(inUtc && dialect() == Dialect.MARIADB);
+                                isUtc);
         sql.setSchema(schema());
         T result;
         try {

@@ -66,30 +66,19 @@ enum Dialect {
             return home;
         }
 
+        /// The time zone stays, since the driver converts times in a zone of its own, which that of
+        /// the session must match.
         @Override
         Restore enter(Tables sql, String schema, Duration idleMax, boolean isUtc)
                 throws SQLException {
-            String[] before =
-                    sql.query(
-                                    "SELECT DATABASE(), @@time_zone",
-                                    row -> new String[] {row.getString(1), row.getString(2)})
-                            .get(0);
-            boolean changesZone = isUtc && !before[1].equals("+00:00");
+            String before = sql.query("SELECT DATABASE()", row -> row.getString(1)).get(0);
             sql.execute("USE " + schema);
-            if (changesZone) {
-                sql.execute("SET time_zone = '+00:00'");
-            }
             if (!idleMax.isZero()) {
                 sql.execute(
                         "SET @ridgeline_idle = @@idle_transaction_timeout, idle_transaction_timeout = "
                                 + idleMax.toSeconds());
             }
-            return () -> {
-                sql.execute("USE `" + before[0].replace("`", "``") + "`");
-                if (changesZone) {
-                    sql.update("SET time_zone = ?", before[1]);
-                }
-            };
+            return () -> sql.execute("USE `" + before.replace("`", "``") + "`");
         }
 
         @Override
@@ -175,7 +164,7 @@ enum Dialect {
     ///
     /// @param idleMax the pause after which the database ends the transaction, and so frees the
     ///   locks of a frozen instance; zero for no limit
-    /// @param isUtc whether it gets the time zone UTC
+    /// @param isUtc whether it gets the time zone UTC, except in MariaDB
     abstract Restore enter(Tables sql, String schema, Duration idleMax, boolean isUtc)
             throws SQLException;
 

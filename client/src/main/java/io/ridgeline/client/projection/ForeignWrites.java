@@ -2,9 +2,12 @@ package io.ridgeline.client.projection;
 
 import io.ridgeline.client.ErrorCode;
 import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -24,6 +27,24 @@ final class ForeignWrites {
     private static final String IN_H2 =
             "SELECT LOWER(table_schema || '.' || table_name) FROM information_schema.locks"
                     + " WHERE session_id = SESSION_ID() AND LOWER(table_schema) <> ? ORDER BY 1";
+
+    /// The tables and the targets of the foreign keys that pass on a change.
+    private static final String CASCADES_IN_POSTGRES =
+            """
+            SELECT n.nspname || '.' || c.relname, tn.nspname || '.' || t.relname
+            FROM pg_constraint k JOIN pg_class c ON c.oid = k.conrelid JOIN pg_namespace n ON n.oid = c.relnamespace
+                JOIN pg_class t ON t.oid = k.confrelid JOIN pg_namespace tn ON tn.oid = t.relnamespace
+            WHERE k.confdeltype IN ('c', 'n', 'd') OR k.confupdtype IN ('c', 'n', 'd')
+            """;
+
+    private static final String CASCADES_IN_H2 =
+            """
+            SELECT LOWER(c.table_schema || '.' || c.table_name), LOWER(t.table_schema || '.' || t.table_name)
+            FROM information_schema.referential_constraints k
+                JOIN information_schema.table_constraints c ON c.constraint_schema = k.constraint_schema AND c.constraint_name = k.constraint_name
+                JOIN information_schema.table_constraints t ON t.constraint_schema = k.unique_constraint_schema AND t.constraint_name = k.unique_constraint_name
+            WHERE k.delete_rule NOT IN ('RESTRICT', 'NO ACTION') OR k.update_rule NOT IN ('RESTRICT', 'NO ACTION')
+            """;
 
     /// Texts, comments, and the marks of the comments that MariaDB runs.
     private static final Pattern NO_CODE =
@@ -64,15 +85,42 @@ final class ForeignWrites {
                     inText(statement, schema).ifPresent(table -> refuse(List.of(table))));
             return () -> sql.setGuard(statement -> {});
         }
-        return () ->
-                refuse(
-                        dialect == Dialect.H2
-                                ? sql.query(IN_H2, row -> row.getString(1), schema)
-                                : sql.query(
-                                        IN_POSTGRES,
-                                        row -> row.getString(1),
-                                        "AccessExclusiveLock",
-                                        schema));
+        return () -> {
+            List<String> tables =
+                    new ArrayList<>(
+                            dialect == Dialect.H2
+                                    ? sql.query(IN_H2, row -> row.getString(1), schema)
+                                    : sql.query(
+                                            IN_POSTGRES,
+                                            row -> row.getString(1),
+                                            "AccessExclusiveLock",
+                                            schema));
+            if (!tables.isEmpty()) {
+                tables.removeAll(reachedByCascades(sql, dialect, schema));
+            }
+            refuse(tables);
+        };
+    }
+
+    /// {@return the tables to which foreign keys pass on the changes in a schema, also indirectly}
+    private static Set<String> reachedByCascades(Tables sql, Dialect dialect, String schema)
+            throws SQLException {
+        record Key(String table, String target) {}
+        List<Key> keys =
+                sql.query(
+                        dialect == Dialect.H2 ? CASCADES_IN_H2 : CASCADES_IN_POSTGRES,
+                        row -> new Key(row.getString(1), row.getString(2)));
+        Set<String> reached = new HashSet<>();
+        int before;
+        do {
+            before = reached.size();
+            for (Key key : keys) {
+                if (key.target().startsWith(schema + ".") || reached.contains(key.target())) {
+                    reached.add(key.table());
+                }
+            }
+        } while (reached.size() > before);
+        return reached;
     }
 
     private static void refuse(List<String> tables) {

@@ -15,7 +15,7 @@ final class Gaps {
     enum Kind {
         /// Its handler has failed. If its range has passed it, the group has skipped it.
         FAILED("its tables lack events that were skipped in its group"),
-        /// It was trimmed before the version got there.
+        /// It was trimmed before the version got there. One row stands for all of a range.
         TRIMMED("its tables lack events that were trimmed before it got there"),
         /// It was skipped for all readers after the version had passed it.
         APPLIED("its tables may include events that were skipped after it had passed them"),
@@ -60,6 +60,15 @@ final class Gaps {
                 kind);
     }
 
+    /// A trim can take any number of events, so the row names no event and no stream.
+    static void putTrimmed(Tables sql, int range) throws SQLException {
+        long key = -1L - range;
+        if (between(sql, key, key).isEmpty()) {
+            sql.update(
+                    "INSERT INTO " + TABLE + " VALUES (?, ?, '', -1, ?)", key, range, Kind.TRIMMED);
+        }
+    }
+
     static void remove(Tables sql, RecordedEvent event) throws SQLException {
         sql.update("DELETE FROM " + TABLE + " WHERE ordinal = ?", event.ordinal());
     }
@@ -87,9 +96,11 @@ final class Gaps {
                         + PositionTables.RANGES
                         + " r ON r.range_index = g.range_index WHERE g.kind <> 'SKIPPED'"
                         + " AND (g.kind <> 'FAILED' OR g.ordinal <= r.ordinal) GROUP BY g.kind ORDER BY g.kind",
-                row ->
-                        "it needs a rebuild, since %s (%d); raise its version"
-                                .formatted(
-                                        Kind.valueOf(row.getString(1)).difference, row.getLong(2)));
+                row -> {
+                    Kind kind = Kind.valueOf(row.getString(1));
+                    String count = kind == Kind.TRIMMED ? "" : " (" + row.getLong(2) + ")";
+                    return "it needs a rebuild, since %s%s; raise its version"
+                            .formatted(kind.difference, count);
+                });
     }
 }

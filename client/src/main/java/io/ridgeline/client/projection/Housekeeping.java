@@ -5,7 +5,9 @@ import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.RidgelineException;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -20,6 +22,10 @@ final class Housekeeping {
     /// The list of all groups can be long.
     private static final long LIST_NANOS = TimeUnit.SECONDS.toNanos(20);
 
+    /// The rounds for which a retirement without tables here is left to another server, whose
+    /// database may have the same name.
+    private static final int ABSENT_ROUNDS = 5;
+
     private final RidgelineClient client;
     private final Definition definition;
     private final Database database;
@@ -31,6 +37,9 @@ final class Housekeeping {
 
     /// The other versions of this database, also those that have only a group left.
     private final SortedSet<Integer> others = new TreeSet<>();
+
+    /// By version, the rounds in which it has awaited its drop without tables here.
+    private final Map<Integer, Integer> absentRounds = new HashMap<>();
 
     Housekeeping(
             RidgelineClient client,
@@ -98,6 +107,9 @@ final class Housekeeping {
     /// {@return a warning about another version}
     private Optional<String> inspect(int version, boolean isStored) throws Exception {
         Optional<ProjectionVersion> found = find(version);
+        if (found.filter(ProjectionVersion::awaitsDrop).isEmpty()) {
+            absentRounds.remove(version);
+        }
         if (found.isEmpty()) {
             others.remove(version);
             // A version that is starting has its tables before its group.
@@ -109,6 +121,9 @@ final class Housekeeping {
         } else if (isElsewhere(found.get(), isStored)) {
             others.remove(version);
         } else if (found.get().awaitsDrop()) {
+            if (!isStored && absentRounds.merge(version, 1, Integer::sum) <= ABSENT_ROUNDS) {
+                return Optional.empty();
+            }
             try {
                 schemas.dropTables(
                         version,

@@ -185,8 +185,10 @@ public sealed class ReadModel implements AutoCloseable permits Fold {
             awaitReady(deadline);
             try {
                 client.group(group()).await(write, deadline.left());
-                if (!Objects.requireNonNull(supervisor)
-                        .awaitSkips(write.equals(Position.START), deadline)) {
+                Supervisor current = Objects.requireNonNull(supervisor);
+                if (!write.equals(Position.START)) {
+                    current.noticeSkips();
+                } else if (!current.awaitSkips(deadline)) {
                     throw new ProjectionException(
                             ErrorCode.TIMEOUT,
                             "%s has not checked the latest skipped events within %d ms"

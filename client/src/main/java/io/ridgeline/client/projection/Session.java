@@ -56,7 +56,7 @@ final class Session implements RangeHandler {
 
     private final Definition definition;
     private final Database database;
-
+    private final SkipCheck skips;
     private final Listener listener;
     private final CompletableFuture<GroupMember> member = new CompletableFuture<>();
     private volatile List<Range> progress = List.of();
@@ -70,9 +70,10 @@ final class Session implements RangeHandler {
     private long progressAtNanos = System.nanoTime();
     private boolean hasBegunHandlers;
 
-    Session(Definition definition, Database database, Listener listener) {
+    Session(Definition definition, Database database, SkipCheck skips, Listener listener) {
         this.definition = definition;
         this.database = database;
+        this.skips = skips;
         this.listener = listener;
     }
 
@@ -286,17 +287,18 @@ final class Session implements RangeHandler {
         for (Event event : positions.fresh()) {
             RecordedEvent recorded = event.recorded();
             Gaps.Kind gap = gaps.get(recorded.ordinal());
-            if (gap == Gaps.Kind.SKIPPED) {
+            if (gap == Gaps.Kind.SKIPPED && (recorded.isTrimmed() || skips.isSkipped(recorded))) {
                 // It was on its way when it was skipped.
                 continue;
-            } else if (recorded.isTrimmed()) {
+            } else if (gap != null) {
+                Gaps.remove(sql, recorded);
+            }
+            if (recorded.isTrimmed()) {
                 onTrimmed(recorded, !isReplay && positions.isLive(event));
-                Gaps.put(sql, event.range(), recorded, Gaps.Kind.TRIMMED);
+                Gaps.putTrimmed(sql, event.range());
                 continue;
             } else if (recorded.isErasureNotice()) {
                 Gaps.removeErased(sql, recorded);
-            } else if (gap != null) {
-                Gaps.remove(sql, recorded);
             }
             fresh.add(recorded);
         }

@@ -32,7 +32,7 @@ final class SkipCheck {
 
     /// {@return whether the tables and the warnings reflect a number of skipped events}
     boolean hasChecked(long count) {
-        return count == 0 || checkedCounts.contains(count);
+        return checkedCounts.contains(count);
     }
 
     void markChecked(long count) {
@@ -44,6 +44,19 @@ final class SkipCheck {
         checkedCounts.clear();
     }
 
+    /// {@return whether an event is still skipped} A restore of the cluster can undo a skip.
+    boolean isSkipped(RecordedEvent event) {
+        StreamId id = StreamId.of(event);
+        return client.read(new Source.OneStream(id.stream(), id.partitionKey()))
+                .linearizable()
+                .from(event.version())
+                .first()
+                .filter(found ->
+                        found.ordinal() == event.ordinal()
+                                && found.type().equals(ReservedNames.SKIPPED_TYPE))
+                .isPresent();
+    }
+
     /// Records the skipped events of the version's streams, unless an instance has done so.
     ///
     /// @param count the cluster's number of skipped events
@@ -51,30 +64,32 @@ final class SkipCheck {
         if (count == facts.checkedSkips()) {
             return;
         }
+        // Earlier skips get rows, too, or the search after the next skip would take them for new.
+        boolean adopts = facts.checkedSkips() == VersionFacts.NEVER_CHECKED;
+        List<RecordedEvent> skipped = count == 0 ? List.of() : search();
+        Map<Long, Kind> known = database.inside(false, sql -> Gaps.between(sql, 0, Long.MAX_VALUE));
+        for (RecordedEvent placeholder : skipped) {
+            if (!isRecorded(known, placeholder)) {
+                database.inside(true, sql -> recordSkip(sql, placeholder, adopts));
+            }
+        }
+        database.inside(true, sql -> VersionFacts.setCheckedSkips(sql, count));
+    }
+
+    private List<RecordedEvent> search() {
         Read read =
                 client.read(Source.all())
                         .unordered()
                         .linearizable()
                         .type(ReservedNames.SKIPPED_TYPE);
         definition.streamPrefixes().forEach(read::streamPrefix);
-        List<RecordedEvent> skipped;
         try (Stream<RecordedEvent> placeholders = read.stream()) {
-            skipped =
-                    placeholders
-                            .filter(each ->
-                                    !each.isErased()
-                                            && !each.stream().startsWith(ReservedNames.PREFIX))
-                            .map(RecordedEvent::detach)
-                            .toList();
+            return placeholders
+                    .filter(each ->
+                            !each.isErased() && !each.stream().startsWith(ReservedNames.PREFIX))
+                    .map(RecordedEvent::detach)
+                    .toList();
         }
-        Map<Long, Kind> known =
-                database.inside(false, sql -> Gaps.between(sql, Long.MIN_VALUE, Long.MAX_VALUE));
-        for (RecordedEvent placeholder : skipped) {
-            if (!isRecorded(known, placeholder)) {
-                database.inside(true, sql -> recordSkip(sql, placeholder));
-            }
-        }
-        database.inside(true, sql -> VersionFacts.setCheckedSkips(sql, count));
     }
 
     private static boolean isRecorded(Map<Long, Kind> known, RecordedEvent placeholder) {
@@ -82,7 +97,9 @@ final class SkipCheck {
         return kind == Kind.SKIPPED || kind == Kind.APPLIED;
     }
 
-    private boolean recordSkip(Tables sql, RecordedEvent placeholder) throws SQLException {
+    /// @param adopts whether to assume that the tables agree with the skip
+    private boolean recordSkip(Tables sql, RecordedEvent placeholder, boolean adopts)
+            throws SQLException {
         StreamId stream = StreamId.of(placeholder);
         int range = definition.isByStream() ? stream.sharedRange() : 0;
         Row row = PositionTables.lock(sql, List.of(range)).get(range);
@@ -100,7 +117,8 @@ final class SkipCheck {
                         PositionTables.overtakes(sql, range, List.of(stream.digest()))
                                 .getOrDefault(stream.digest(), -1L));
         boolean agrees =
-                definition.handler().takeOut(placeholder, passed, sql)
+                adopts
+                        || definition.handler().takeOut(placeholder, passed, sql)
                         || ordinal > passed
                         || known.containsKey(ordinal);
         Gaps.put(sql, range, placeholder, agrees ? Kind.SKIPPED : Kind.APPLIED);

@@ -73,6 +73,12 @@ final class Supervisor implements Session.Listener, FreshStartListener {
     private volatile @Nullable Stored stored;
     private volatile long skipsAskedAtNanos = System.nanoTime() - SKIPS_NANOS;
 
+    /// The cluster's number of skipped events in its latest answer.
+    private volatile long reportedSkips;
+
+    /// Only for the supervisor's thread.
+    private boolean isSearchFailing;
+
     private final Lock stepping = new ReentrantLock();
 
     // Guarded by the lock.
@@ -205,6 +211,7 @@ final class Supervisor implements Session.Listener, FreshStartListener {
             rows = admit(rows);
         }
         if (group != null) {
+            // Before the join, or it would pass skipped events and seem to have applied them.
             skips.reset();
             checkSkips(group);
         }
@@ -214,7 +221,7 @@ final class Supervisor implements Session.Listener, FreshStartListener {
             isReady = false;
         }
         if (session == null) {
-            Session next = new Session(definition, database, this);
+            Session next = new Session(definition, database, skips, this);
             next.start(Session.groupOf(client, definition, labels(own)));
             session = next;
         } else {
@@ -271,10 +278,26 @@ final class Supervisor implements Session.Listener, FreshStartListener {
 
     private void checkSkips(GroupStatus group) throws Exception {
         long count = group.clusterSkippedEvents();
+        reportedSkips = count;
         if (!skips.hasChecked(count)) {
             skips.run(count, facts());
             readStored();
             skips.markChecked(count);
+        }
+    }
+
+    private void checkSkipsOrWarn(GroupStatus group) {
+        try {
+            checkSkips(group);
+            isSearchFailing = false;
+        } catch (Exception e) {
+            if (!isSearchFailing && !isClosed && !client.isClosed()) {
+                LOG.log(
+                        System.Logger.Level.WARNING,
+                        definition + " cannot check the skipped events, and keeps trying",
+                        e);
+            }
+            isSearchFailing = true;
         }
     }
 
@@ -299,7 +322,7 @@ final class Supervisor implements Session.Listener, FreshStartListener {
                 leaveToOtherTables(current);
                 return;
             }
-            checkSkips(group);
+            checkSkipsOrWarn(group);
             Map<String, String> labels = new HashMap<>(group.labels());
             labels.remove(ProjectionVersion.NEEDS_REBUILD);
             labels.putAll(labels(own));
@@ -325,15 +348,30 @@ final class Supervisor implements Session.Listener, FreshStartListener {
         }
     }
 
-    /// Waits until the tables and the warnings reflect the skips that the cluster has acknowledged.
-    ///
-    /// @param isExact false to accept an answer that another wait has just got
-    /// @return false if the time is over
-    boolean awaitSkips(boolean isExact, Deadline deadline) {
-        if (!isExact && System.nanoTime() - skipsAskedAtNanos < SKIPS_NANOS) {
-            return true;
+    /// Makes the status tell of a skip that is not checked yet. It does not wait for the check.
+    void noticeSkips() {
+        if (System.nanoTime() - skipsAskedAtNanos < SKIPS_NANOS) {
+            return;
         }
         skipsAskedAtNanos = System.nanoTime();
+        try {
+            reportedSkips = client.groups().status(definition.group()).clusterSkippedEvents();
+        } catch (RidgelineException e) {
+            LOG.log(System.Logger.Level.DEBUG, definition + " cannot check its group", e);
+        }
+    }
+
+    private List<String> uncheckedSkips() {
+        long count = reportedSkips;
+        return count == 0 || skips.hasChecked(count)
+                ? List.of()
+                : List.of("it has not checked the latest skipped events yet");
+    }
+
+    /// Waits until the tables and the warnings reflect the skips that the answering node knows.
+    ///
+    /// @return false if the time is over
+    boolean awaitSkips(Deadline deadline) {
         while (isReady
                 && !skips.hasChecked(
                         client.groups().status(definition.group()).clusterSkippedEvents())) {
@@ -504,8 +542,11 @@ final class Supervisor implements Session.Listener, FreshStartListener {
             return;
         }
         endSession();
-        // A handler may have queried another model.
-        if (reason instanceof ProjectionException refusal && !SqlFailures.mayPass(reason)) {
+        // A handler may have queried another model, or waited for it.
+        if (reason instanceof ProjectionException passing
+                && (passing.code() == ErrorCode.UNAVAILABLE || SqlFailures.mayPass(passing))) {
+            onOutage(passing);
+        } else if (reason instanceof ProjectionException refusal) {
             stop(refusal);
         } else if (reason instanceof RidgelineException refusal) {
             onRefusal(refusal);
@@ -600,8 +641,11 @@ final class Supervisor implements Session.Listener, FreshStartListener {
             waiting = new ProjectionException(ErrorCode.UNAVAILABLE, "it does not answer");
         }
         boolean ready = isReady;
+        // A check stores its gaps before it counts as done, so they are read second.
         List<String> warnings =
-                Stream.concat(gaps().stream(), housekeeping.warnings().stream()).toList();
+                Stream.of(uncheckedSkips(), gaps(), housekeeping.warnings())
+                        .flatMap(List::stream)
+                        .toList();
         return waiting != null
                 ? new ProjectionStatus(State.WAITING_FOR_DATABASE, ready, waiting, warnings)
                 : new ProjectionStatus(

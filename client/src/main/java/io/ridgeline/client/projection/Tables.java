@@ -8,7 +8,6 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Instant;
-import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -20,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 /// a schema. For the thread of that transaction only.
 ///
 /// Arguments are bound with `setObject`. An `Instant` becomes a time in UTC, and an enum its name.
-/// The time zone of the transaction is UTC, too.
+/// The time zone of the transaction is UTC, too. In MariaDB, the connection keeps its zone, and the
+/// driver converts an `Instant` to that.
 public final class Tables {
     private final Connection connection;
     private @Nullable PreparedStatement batch;
@@ -29,7 +29,6 @@ public final class Tables {
     private Flushable pending = () -> {};
     private Consumer<String> guard = statement -> {};
     private boolean isCatchingUp;
-    private boolean bindsLocalTimes;
 
     /// Converts a row of a query's result to an object.
     ///
@@ -112,11 +111,6 @@ public final class Tables {
         guard = check;
     }
 
-    /// MariaDB's driver would convert a time with an offset to the zone of the JVM.
-    void setBindsLocalTimes(boolean value) {
-        bindsLocalTimes = value;
-    }
-
     void setCatchingUp(boolean value) {
         isCatchingUp = value;
     }
@@ -167,8 +161,7 @@ public final class Tables {
         for (int i = 0; i < arguments.length; i++) {
             Object value = arguments[i];
             if (value instanceof Instant time) {
-                OffsetDateTime utc = time.atOffset(ZoneOffset.UTC);
-                value = bindsLocalTimes ? utc.toLocalDateTime() : utc;
+                value = time.atOffset(ZoneOffset.UTC);
             } else if (value instanceof Enum<?> constant) {
                 value = constant.name();
             }

@@ -12,17 +12,23 @@ import java.util.UUID;
 record VersionFacts(String id, boolean isUtc, long checkedSkips) {
     static final String TABLE = "ridgeline_version";
 
+    /// The `checkedSkips` of tables of release 0.5.0, until their first check.
+    static final long NEVER_CHECKED = -1;
+
     /// Creates the table and its row, unless they exist.
-    static void create(Tables sql, Dialect dialect, boolean isUtc) throws SQLException {
+    ///
+    /// @param isNew false for a schema of release 0.5.0
+    static void create(Tables sql, Dialect dialect, boolean isNew) throws SQLException {
         sql.execute(
                 dialect.createTable(
                         TABLE,
                         "id VARCHAR(36) PRIMARY KEY, is_utc BOOLEAN NOT NULL, checked_skips BIGINT NOT NULL"));
         if (read(sql).isEmpty()) {
             sql.update(
-                    "INSERT INTO " + TABLE + " VALUES (?, ?, 0)",
+                    "INSERT INTO " + TABLE + " VALUES (?, ?, ?)",
                     UUID.randomUUID().toString(),
-                    isUtc);
+                    isNew,
+                    isNew ? 0 : NEVER_CHECKED);
         }
     }
 

@@ -21,6 +21,7 @@ import io.ridgeline.it.process.TestEnvironment;
 import io.ridgeline.it.projections.Accounts.Balance;
 import io.ridgeline.storage.postgres.TestDatabase;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -147,6 +148,66 @@ class GapsIT {
         gate.complete(true);
 
         until(() -> assertThat(model.status().toString()).contains("needs a rebuild", "trimmed"));
+    }
+
+    @Test
+    void versionsOfAnEarlierReleaseCheckOnlyLaterSkips() throws SQLException {
+        accounts.deposit("a", 1, 2);
+        accounts.deposit("b", 3);
+        ReadModel tables = accounts.start(pool, 1, false).after(Position.START);
+        Fold<Balance> fold = fold(2, false);
+        tables.close();
+        fold.close();
+        skip("a", 1);
+        for (int version : List.of(1, 2)) {
+            String schema =
+                    Accounts.valueOf(
+                            pool,
+                            "SELECT nspname FROM pg_namespace WHERE nspname LIKE '%"
+                                    + accounts.name
+                                    + "_v"
+                                    + version
+                                    + "'");
+            Accounts.execute(
+                    pool,
+                    "DROP TABLE %1$s.ridgeline_version, %1$s.ridgeline_gaps".formatted(schema));
+        }
+
+        assertThat(tables.start().after(Position.START).status().warnings())
+                .noneMatch(warning -> warning.contains("rebuild"));
+        fold.start().after(Position.START);
+        skip("b", 0);
+
+        assertThat(tables.after(Position.START).status().toString()).contains("passed them (1)");
+        assertThat(fold.after(Position.START).lostStreams())
+                .map(Source.OneStream::stream)
+                .containsExactly(accounts.stream("b"));
+    }
+
+    /// The row is that of a skip which a restore of the cluster has undone.
+    @Test
+    void anEventThatIsNoLongerSkippedIsApplied() throws SQLException {
+        ReadModel model = accounts.start(pool, 1, false).after(accounts.deposit("a", 1));
+        model.close();
+        accounts.deposit("a", 2);
+        long ordinal =
+                client.read(Source.stream(accounts.stream("a")))
+                        .from(1)
+                        .first()
+                        .orElseThrow()
+                        .ordinal();
+        String schema =
+                Accounts.valueOf(
+                        pool,
+                        "SELECT nspname FROM pg_namespace WHERE nspname LIKE '%"
+                                + accounts.name
+                                + "_v1'");
+        Accounts.execute(
+                pool,
+                "INSERT INTO %s.ridgeline_gaps VALUES (%d, 0, '', 1, 'SKIPPED')"
+                        .formatted(schema, ordinal));
+
+        accounts.assertComplete(model.start());
     }
 
     private Fold<Balance> fold(int version, boolean allowsErased) {

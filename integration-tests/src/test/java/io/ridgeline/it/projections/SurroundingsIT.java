@@ -8,6 +8,7 @@ import static io.ridgeline.it.projections.Accounts.valueOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.ridgeline.client.Erase;
 import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.Position;
 import io.ridgeline.client.RidgelineClient;
@@ -20,8 +21,10 @@ import io.ridgeline.it.process.TestEnvironment;
 import io.ridgeline.storage.postgres.TestDatabase;
 import java.io.IOException;
 import java.sql.SQLException;
+import java.sql.Timestamp;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -262,6 +265,28 @@ class SurroundingsIT {
         assertThat(valueOf(pool, "SELECT count(*) FROM totals")).isEqualTo("0");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anErasureCascadesToTheApplicationsTables(boolean inH2) throws SQLException {
+        DataSource pool = inH2 ? h2("") : postgres();
+        ReadModel model = accounts.start(pool, 1, false).after(accounts.deposit("a", 1));
+        accounts.retryBriefly(model);
+        execute(
+                pool,
+                """
+                CREATE TABLE cards (id VARCHAR(100) PRIMARY KEY REFERENCES %1$s_v1.accounts (id) ON DELETE CASCADE);
+                CREATE TABLE uses (card VARCHAR(100) REFERENCES cards (id) ON DELETE SET NULL);
+                INSERT INTO cards VALUES ('%1$s-a');
+                INSERT INTO uses VALUES ('%1$s-a')
+                """
+                        .formatted(accounts.name));
+
+        client.erasures().erase(Erase.stream(accounts.stream("a")));
+
+        assertThat(accounts.rows(model.after(Position.START))).isEmpty();
+        assertThat(valueOf(pool, "SELECT card FROM uses")).isEqualTo("null");
+    }
+
     @Test
     void anInstantIsStoredInUtcInPostgreSql() throws SQLException {
         HikariDataSource pool = postgres();
@@ -279,12 +304,33 @@ class SurroundingsIT {
 
     @Test
     @Tag("ci")
-    void anInstantIsStoredInUtcInMariaDb() throws Exception {
-        storesUtc(
+    void aTimestampKeepsItsInstantInMariaDb() throws Exception {
+        DataSource pool =
                 mariaDb(
-                        "&connectionTimeZone=+09:00&forceConnectionTimeZoneToSession=true&preserveInstants=true"),
-                "DATETIME",
-                "SELECT @@time_zone");
+                        "&connectionTimeZone=+09:00&forceConnectionTimeZoneToSession=true&preserveInstants=true");
+        ReadModel model =
+                accounts.start(
+                        builder(pool, 1)
+                                .tablesSql("CREATE TABLE times (placed TIMESTAMP)")
+                                .onEvent((_, sql) ->
+                                        sql.update(
+                                                "INSERT INTO times VALUES (?), (?), (?)",
+                                                TIME,
+                                                TIME.atOffset(ZoneOffset.UTC),
+                                                Timestamp.from(TIME)))
+                                .build());
+
+        model.after(accounts.deposit("a", 1));
+
+        assertThat(
+                        model.query(
+                                "SELECT placed, UNIX_TIMESTAMP(placed) FROM times",
+                                row ->
+                                        List.of(
+                                                row.getTimestamp(1).toInstant(),
+                                                Instant.ofEpochSecond(row.getLong(2)))))
+                .hasSize(3)
+                .containsOnly(List.of(TIME, TIME));
     }
 
     private void storesUtc(HikariDataSource pool, String type, String zone) throws SQLException {
