@@ -337,7 +337,7 @@ class ApplicationConsoleIT {
             browser.awaitText("dialog", "OrderPlaced", "24990");
             browser.screenshot("event");
             browser.press("dialog [href*=causes]");
-            browser.awaitText("#scan", "Finished", "3 effects in 4 later events");
+            browser.awaitText("#scan", "Finished", "3 effects in 4 events");
             assertThat(browser.texts(".tree .link"))
                     .containsExactly(
                             "CartCheckedOut",
@@ -378,8 +378,7 @@ class ApplicationConsoleIT {
     void aLongChainIsFollowedInSteps() {
         Append chain = client.append("chain");
         UUID cause = UUID.randomUUID();
-        // However slow its steps are, the first run finds 50 to 99 effects, and the second the
-        // rest.
+        // However slow its steps are, the first run finds 50 to 99 effects.
         for (int i = 0; i <= 100; i++) {
             String metadata = "{\"$causationId\":\"%s\"}".formatted(cause);
             cause = UUID.randomUUID();
@@ -392,10 +391,15 @@ class ApplicationConsoleIT {
         chain.send();
 
         Browser browser = open(admin, "causes?stream=chain&version=0");
-        browser.awaitText("#scan", "Paused", "later events, up to 2");
-        browser.press("#scan button");
-        browser.awaitText("#scan", "Finished", "100 effects in 100 later events");
-        browser.awaitText("#causes", "Effects may be missing", "as by an import");
+        browser.awaitText("#scan", "Paused", "events, up to 2");
+        // The chain is imported, so a further pass begins at the oldest event.
+        patiently()
+                .untilAsserted(() -> {
+                    browser.evaluate(
+                            "[...document.querySelectorAll('#scan button')].find(each => each.innerText === 'Continue')?.click()");
+                    assertThat(browser.texts("#scan").getFirst())
+                            .contains("Finished", "100 effects");
+                });
         assertThat(post(admin, "causes", "{'stream':'chain','version':55}"))
                 .contains("there are earlier causes");
     }

@@ -443,6 +443,8 @@ class ConsoleIT {
         browser.type("[name=until]", results.get(5).commitTime().orElseThrow() + Browser.ENTER);
         browser.awaitCount(ROWS, 3);
         assertThat(browser.texts(streams)).containsExactly("baskets-2", "baskets-1", "baskets-0");
+        browser.press("nav [href$=events]");
+        browser.awaitCount(ROWS, 50);
         browser.type("[name=id]", results.get(40).eventIds().getFirst() + Browser.ENTER);
         browser.awaitCount(ROWS, 1);
         browser.press(ROWS + " button");
@@ -495,7 +497,7 @@ class ConsoleIT {
         browser.press("nav [href$='by=tag']");
         browser.type("[name=tagKey]", "name");
         browser.type("[name=tagValue]", "Ada");
-        dryRun(browser);
+        browser.press("#dry-run");
         browser.awaitText("#outcome", "Nothing to do");
         browser.awaitCount("#execute", 0);
         browser.type("[name=tagValue]", " =" + MARKUP);
