@@ -151,6 +151,7 @@ public final class ProcessClass {
             builder.streamPrefix(prefix);
         }
         List.of(manager.withdrawn()).forEach(builder::withdraw);
+        List.of(manager.withdrawnPrefixes()).forEach(builder::withdrawPrefix);
         for (Method method : methods) {
             Class<?>[] parameters = method.getParameterTypes();
             if (method.isAnnotationPresent(OnEvent.class)) {

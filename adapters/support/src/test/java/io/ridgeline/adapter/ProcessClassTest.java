@@ -134,6 +134,24 @@ class ProcessClassTest {
                 .hasMessageContaining("has backoffMillis 60000 and backoffMaxMillis 30000");
     }
 
+    @ProcessManager(
+            name = "p",
+            state = State.class,
+            streamPrefixes = "order-",
+            withdrawnPrefixes = "order-*")
+    static class Contradictory {
+        @OnInput(keyAfter = "order-")
+        Changes<Event> on(State state, Placed input) {
+            return Changes.none();
+        }
+    }
+
+    @Test
+    void aPrefixCannotBeBothTakenAndWithdrawn() {
+        assertThatThrownBy(() -> ProcessManagers.definitionOf(new Contradictory(), State.class))
+                .hasMessageContaining("both takes and withdraws the prefix order-");
+    }
+
     @Test
     void aFixtureTestsAnAnnotatedClassWithoutAnApplication() {
         ProcessFixture.of(ProcessManagers.definitionOf(new Valid(), State.class))

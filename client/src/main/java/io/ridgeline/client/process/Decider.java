@@ -160,6 +160,10 @@ final class Decider<S extends ProcessState<S, E>, E> {
         if (!fired.stream().allMatch(timer -> instance.awaits(timer, event.version()))) {
             return encode(instance, place, Changes.none(), List.of());
         }
+        if (release.withdraws(event)) {
+            others.get().leaveIfTaken(event);
+            return encode(instance, place, Changes.none(), fired);
+        }
         String type = event.type();
         if (fired.isEmpty()
                 ? release.inputs().containsKey(type)
@@ -167,8 +171,6 @@ final class Decider<S extends ProcessState<S, E>, E> {
             Object record =
                     (fired.isEmpty() ? inputs.decode(event) : events.decode(event)).orElseThrow();
             return encode(instance, place, process.decide(instance.state(), record), fired);
-        } else if (release.withdrawn().contains(type)) {
-            return encode(instance, place, Changes.none(), fired);
         }
         others.get().leaveIfTaken(event);
         throw new DecisionException(

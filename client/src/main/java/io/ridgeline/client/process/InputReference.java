@@ -33,7 +33,11 @@ record InputReference(String stream, String partitionKey, long version, UUID id)
     /// {@return the event for a stream, such as an inbox} Its id follows from the input, so that
     /// routing it again appends nothing. Stored ids depend on this derivation.
     EventData encode(String type, String target) {
-        JsonObject json = new JsonObject();
+        return encode(type, target, new JsonObject());
+    }
+
+    /// @param json further members of the event's data
+    EventData encode(String type, String target, JsonObject json) {
         json.addProperty("stream", stream);
         json.addProperty("partitionKey", partitionKey);
         json.addProperty("version", version);

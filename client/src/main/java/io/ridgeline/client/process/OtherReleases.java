@@ -3,6 +3,7 @@ package io.ridgeline.client.process;
 import io.ridgeline.client.GroupStatus;
 import io.ridgeline.client.RecordedEvent;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -21,41 +22,50 @@ final class OtherReleases {
         this.groups = groups;
     }
 
-    /// Leaves an event to a release that runs, or else to the newest one, which may come back. An
-    /// older release that has stopped has no claim: its input was withdrawn.
+    /// Leaves an event to a release that runs, or else to one that [may come
+    /// back][ReleaseLog.Content#awaitedFor]. A withdrawal never counts against a release that runs,
+    /// since that may be the one which adds the input again.
     ///
     /// @throws OtherReleaseException if such a release takes the event
     void leaveIfTaken(RecordedEvent event) {
-        if (!own.withdrawn().contains(event.type())) {
-            leaveIfAble(
-                    event,
-                    release -> release.takes(event),
-                    "give up such events with withdraw(\"%s\") in the definition, or withdrawn = \"%1$s\" in @ProcessManager"
-                            .formatted(event.type()));
+        leaveIfRunning(event, release -> release.takes(event));
+        Optional<Release> awaited = log.awaitedFor(event);
+        if (awaited.isPresent()) {
+            throw waiting(event, remedy(event, awaited.get()));
         }
     }
 
-    /// Leaves one of the process's own events, which this release cannot read, in the same way.
+    private String remedy(RecordedEvent event, Release awaited) {
+        if (own.withdraws(event)) {
+            return "restart this release, so that its withdrawal is the later one";
+        } else if (own.inputs().containsKey(event.type())) {
+            return "give up such events with withdrawPrefix(\"%s\") in the definition, or withdrawnPrefixes = \"%1$s\" in @ProcessManager"
+                    .formatted(awaited.prefixAddedTo(own, event));
+        }
+        return "give up such events with withdraw(\"%s\") in the definition, or withdrawn = \"%1$s\" in @ProcessManager"
+                .formatted(event.type());
+    }
+
+    /// Leaves one of the process's own events, which this release cannot read, to a release that
+    /// runs, or else to the newest one.
     void leaveIfKnown(RecordedEvent event) {
-        leaveIfAble(
-                event,
-                release -> release.events().contains(event.type()),
-                "add its record to this release");
+        Predicate<Release> knows = release -> release.events().contains(event.type());
+        leaveIfRunning(event, knows);
+        if (log.newest().filter(knows).isPresent()) {
+            throw waiting(event, "add its record to this release");
+        }
     }
 
-    private void leaveIfAble(RecordedEvent event, Predicate<Release> isAble, String remedy) {
-        leaveIfRunning(event, isAble);
-        if (log.newest().filter(isAble).isPresent()) {
-            throw new OtherReleaseException(
-                    "process %s waits at version %d of stream %s, since only a newer release takes its type %s, and that does not run. Deploy it again, or else %s"
-                            .formatted(
-                                    own.process(),
-                                    event.version(),
-                                    event.stream(),
-                                    event.type(),
-                                    remedy),
-                    false);
-        }
+    private OtherReleaseException waiting(RecordedEvent event, String remedy) {
+        return new OtherReleaseException(
+                "process %s waits at version %d of stream %s, since only a newer release takes its type %s there, and that does not run. Deploy it again, or else %s"
+                        .formatted(
+                                own.process(),
+                                event.version(),
+                                event.stream(),
+                                event.type(),
+                                remedy),
+                false);
     }
 
     /// @throws OtherReleaseException if another release runs that can deal with the event

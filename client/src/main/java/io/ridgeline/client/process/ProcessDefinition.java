@@ -45,6 +45,7 @@ public final class ProcessDefinition<S extends ProcessState<S, E>, E> {
     private final List<ProcessHandler.WithDelivery<E>> handlers;
     private final List<String> handledTypes;
     private final List<String> withdrawn;
+    private final List<String> withdrawnPrefixes;
 
     /// Finds the instance of an input.
     interface KeyFunction {
@@ -71,6 +72,7 @@ public final class ProcessDefinition<S extends ProcessState<S, E>, E> {
         handlers = List.copyOf(builder.handlers);
         handledTypes = List.copyOf(builder.handledTypes);
         withdrawn = List.copyOf(builder.withdrawn);
+        withdrawnPrefixes = List.copyOf(builder.withdrawnPrefixes);
     }
 
     /// {@return a builder for the definition of a process}
@@ -173,6 +175,11 @@ public final class ProcessDefinition<S extends ProcessState<S, E>, E> {
         return withdrawn;
     }
 
+    /// {@return the beginnings of the withdrawn prefixes}
+    List<String> withdrawnPrefixes() {
+        return withdrawnPrefixes;
+    }
+
     @Override
     public String toString() {
         return "process " + name;
@@ -193,6 +200,7 @@ public final class ProcessDefinition<S extends ProcessState<S, E>, E> {
         private final List<ProcessHandler.WithDelivery<E>> handlers = new ArrayList<>();
         private final List<String> handledTypes = new ArrayList<>();
         private final List<String> withdrawn = new ArrayList<>();
+        private final List<String> withdrawnPrefixes = new ArrayList<>();
 
         private Builder(String name, Class<E> events, S initial) {
             this.name = name;
@@ -336,9 +344,10 @@ public final class ProcessDefinition<S extends ProcessState<S, E>, E> {
             return this;
         }
 
-        /// Gives up a type of input or timer that another release takes: this release neither waits
-        /// for that one, nor hands over to it. It also ignores such events if they are routed
-        /// already, and such timers when they fire. Use it to undo a release for good.
+        /// Gives up a type of input or timer that an earlier release takes. Once that release has
+        /// stopped, the process does not wait for it, and ignores such events even if they are
+        /// routed already, and such timers when they fire. Use it to undo a release for good. A
+        /// release that starts later may take the type again.
         ///
         /// @param type the stored type, which is by default the simple name of the record
         public Builder<S, E> withdraw(String type) {
@@ -346,15 +355,36 @@ public final class ProcessDefinition<S extends ProcessState<S, E>, E> {
             return this;
         }
 
+        /// Gives up the inputs that an earlier release takes from the streams with a prefix, as
+        /// [#withdraw] does for a type. The inputs that this release selects are not affected.
+        ///
+        /// @param prefix as for [#streamPrefix]; `*` for all streams
+        /// @throws IllegalArgumentException if the prefix is empty, or ends with a space
+        public Builder<S, E> withdrawPrefix(String prefix) {
+            if (prefix.isEmpty()) {
+                throw new IllegalArgumentException(
+                        "process " + name + " withdraws an empty prefix; write * for all streams");
+            }
+            withdrawnPrefixes.add(Prefixes.beginningOf(prefix));
+            return this;
+        }
+
         /// {@return the definition}
         ///
-        /// @throws IllegalArgumentException without an [input][#onInput], if it takes a type that
-        ///   is withdrawn, or if it could mistake a record for one of the same type in another
-        ///   input's sealed interface
+        /// @throws IllegalArgumentException without an [input][#onInput], if it takes a type or a
+        ///   prefix that is withdrawn, or if it could mistake a record for one of the same type in
+        ///   another input's sealed interface
         public ProcessDefinition<S, E> build() {
             if (inputs.stream().allMatch(input -> input.keyOf() == null)) {
                 throw new IllegalArgumentException(
                         "process " + name + " has no input; add one with onInput or @OnInput");
+            }
+            for (String beginning : Prefixes.beginningsOf(streamPrefixes)) {
+                if (withdrawnPrefixes.contains(beginning)) {
+                    throw new IllegalArgumentException(
+                            "process %s both takes and withdraws the prefix %s; remove one of them"
+                                    .formatted(name, Prefixes.of(beginning)));
+                }
             }
             for (Input<S, E> input : inputs) {
                 EventTypes<?> taken = EventTypes.of(input.type());

@@ -38,9 +38,10 @@ record Registration(
 
     /// {@return the generations of the router that have a group}
     ///
+    /// @param isStart false if the runner only joins its groups again
     /// @param promisedNanos the time of a start that has returned before this registration
     /// @throws IllegalStateException if an input seems to be renamed
-    SortedSet<Integer> run(OptionalLong promisedNanos) {
+    SortedSet<Integer> run(boolean isStart, OptionalLong promisedNanos) {
         ReleaseLog.Content before = log.read();
         if (before.find(release).isEmpty()) {
             // A release that may not read its inputs must not make the others wait for it.
@@ -49,6 +50,8 @@ record Registration(
             log.register(release);
             // An ordered read makes all partitions continue above the registration's ordinal.
             readInputs();
+        } else if (isStart && before.find(release).filter(before::needsRenewal).isPresent()) {
+            log.register(release);
         }
         long neededAfter = Long.MAX_VALUE;
         boolean hasMissed = false;

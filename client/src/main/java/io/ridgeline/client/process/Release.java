@@ -20,6 +20,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// The types that one release of an application knows for a process. Releases that agree in them
 /// count as one. All lists are sorted.
@@ -29,6 +30,7 @@ import java.util.stream.Collectors;
 /// @param events the types of all its own events
 /// @param handled those for which it has a handler
 /// @param withdrawn see [ProcessDefinition.Builder#withdraw]
+/// @param withdrawnPrefixes see [ProcessDefinition.Builder#withdrawPrefix]
 record Release(
         String process,
         List<String> prefixes,
@@ -36,7 +38,8 @@ record Release(
         List<String> timers,
         List<String> events,
         List<String> handled,
-        List<String> withdrawn) {
+        List<String> withdrawn,
+        List<String> withdrawnPrefixes) {
     static final String TYPE = "ProcessReleased";
 
     /// @param keyAfter empty if the key is in the content
@@ -67,7 +70,8 @@ record Release(
                 sorted(timers),
                 sorted(EventTypes.of(process.events()).names()),
                 sorted(process.handledTypes()),
-                sorted(process.withdrawn()));
+                sorted(process.withdrawn()),
+                sorted(process.withdrawnPrefixes().stream().map(Prefixes::of).toList()));
     }
 
     private static List<String> componentsOf(Class<?> record) {
@@ -104,6 +108,27 @@ record Release(
                         ? input.isOwn
                         : prefixes.isEmpty() || prefixes.stream().anyMatch(it -> has(it, event));
         return isSelected && (input.keyAfter.isEmpty() || has(input.keyAfter, event));
+    }
+
+    boolean hasWithdrawals() {
+        return !withdrawn.isEmpty() || !withdrawnPrefixes.isEmpty();
+    }
+
+    /// {@return whether it gives up an event, by its type or by its stream}
+    boolean withdraws(RecordedEvent event) {
+        return withdrawn.contains(event.type())
+                || (withdrawnPrefixes.stream().anyMatch(it -> has(it, event))
+                        && !new ProcessStreams(process).isTimer(event)
+                        && !takes(event));
+    }
+
+    /// {@return the prefix by which it takes an input that another release does not select}
+    String prefixAddedTo(Release other, RecordedEvent event) {
+        Stream<String> keyAfter = Stream.ofNullable(inputs.get(event.type())).map(Input::keyAfter);
+        return Stream.concat(prefixes.stream(), keyAfter)
+                .filter(it -> !it.isEmpty() && has(it, event) && !other.prefixes.contains(it))
+                .findFirst()
+                .orElse("*");
     }
 
     private static boolean has(String prefix, RecordedEvent event) {
@@ -152,6 +177,7 @@ record Release(
         json.add("events", array(events));
         json.add("handled", array(handled));
         json.add("withdrawn", array(withdrawn));
+        json.add("withdrawnPrefixes", array(withdrawnPrefixes));
         return json.toString();
     }
 
@@ -176,7 +202,8 @@ record Release(
                 names(json, "timers"),
                 names(json, "events"),
                 names(json, "handled"),
-                names(json, "withdrawn"));
+                names(json, "withdrawn"),
+                names(json, "withdrawnPrefixes"));
     }
 
     private static List<String> names(JsonObject json, String member) {

@@ -23,7 +23,8 @@ final class ReleaseLog {
     private long nextVersion;
 
     /// @param ordinal that of its first registration
-    record Registered(Release release, long ordinal) {}
+    /// @param lastOrdinal that of its last one
+    record Registered(Release release, long ordinal, long lastOrdinal) {}
 
     /// The announcement of a group of the router.
     ///
@@ -41,6 +42,32 @@ final class ReleaseLog {
 
         Optional<Release> newest() {
             return releases.stream().reduce((older, newer) -> newer).map(Registered::release);
+        }
+
+        /// {@return the release for which an event waits if none that runs takes it} That is the
+        /// newest one, or an older one that was deployed again after it, and after the event's
+        /// withdrawal. A withdrawal ends the claims of the releases that have registered before it.
+        Optional<Release> awaitedFor(RecordedEvent event) {
+            long withdrawn =
+                    releases.stream()
+                            .filter(it -> it.release.withdraws(event))
+                            .mapToLong(Registered::lastOrdinal)
+                            .max()
+                            .orElse(-1);
+            if (withdrawn < 0) {
+                return newest().filter(it -> it.takes(event));
+            }
+            long since = Math.max(withdrawn, releases.get(releases.size() - 1).ordinal);
+            return releases.stream()
+                    .filter(it -> it.lastOrdinal >= since && it.release.takes(event))
+                    .map(Registered::release)
+                    .findFirst();
+        }
+
+        /// {@return whether the start of a known release can change which withdrawals count}
+        boolean needsRenewal(Registered known) {
+            return releases.stream().anyMatch(it -> it.release.hasWithdrawals())
+                    && releases.stream().anyMatch(it -> it.lastOrdinal > known.lastOrdinal);
         }
 
         /// {@return whether an event is older than all releases that take it, and reaches the
@@ -72,11 +99,16 @@ final class ReleaseLog {
     private void apply(RecordedEvent event) {
         if (event.type().equals(Release.TYPE)) {
             Release release = Release.decode(streams.process(), event);
-            if (content.find(release).isEmpty()) {
-                List<Registered> all = new ArrayList<>(content.releases);
-                all.add(new Registered(release, event.ordinal()));
-                content = new Content(List.copyOf(all), content.router);
+            List<Registered> all = new ArrayList<>(content.releases);
+            Registered known = content.find(release).orElse(null);
+            if (known == null) {
+                all.add(new Registered(release, event.ordinal(), event.ordinal()));
+            } else {
+                all.set(
+                        all.indexOf(known),
+                        new Registered(release, known.ordinal, event.ordinal()));
             }
+            content = new Content(List.copyOf(all), content.router);
         } else if (event.type().equals(ROUTER_TYPE)) {
             JsonObject json = JsonParser.parseString(event.dataText()).getAsJsonObject();
             int generation = json.get("generation").getAsInt();

@@ -1,5 +1,9 @@
 package io.ridgeline.client.process;
 
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import io.ridgeline.client.EventData;
+import io.ridgeline.client.EventIterator;
 import io.ridgeline.client.GroupStart;
 import io.ridgeline.client.GroupStatus;
 import io.ridgeline.client.Read;
@@ -52,20 +56,44 @@ record ResumePoints(RidgelineClient client, ProcessStreams streams, ProcessGroup
     ///
     /// @param beginning the ordinal of the first registration
     long ofHandlers(long beginning) {
-        return client.read(Source.stream(streams.handled(), streams.eventsPrefix()))
-                .backward()
-                .linearizable()
-                .first()
-                .filter(mark -> mark.type().equals(HANDLED_TYPE))
-                .flatMap(mark -> InputReference.decode(mark).read(client))
-                .map(RecordedEvent::ordinal)
-                .orElse(beginning);
+        Source source = Source.stream(streams.handled(), streams.eventsPrefix());
+        try (EventIterator marks = client.read(source).backward().linearizable().iterator()) {
+            while (marks.hasNext()) {
+                Optional<Long> ordinal = resolve(marks.next(), beginning);
+                if (ordinal.isPresent()) {
+                    return ordinal.get();
+                }
+            }
+        }
+        return beginning;
     }
 
-    /// Stores the progress of the handlers, which leave no other trace.
+    /// {@return the ordinal of a mark's event; empty if that is gone since an import} The stored
+    /// ordinal outlasts its event, and is valid as long as the first registration keeps its own.
+    private Optional<Long> resolve(RecordedEvent mark, long beginning) {
+        if (!mark.type().equals(HANDLED_TYPE)) {
+            return Optional.empty();
+        }
+        JsonObject json = JsonParser.parseString(mark.dataText()).getAsJsonObject();
+        return json.get("beginning").getAsLong() == beginning
+                ? Optional.of(json.get("ordinal").getAsLong())
+                : InputReference.decode(mark).read(client).map(RecordedEvent::ordinal);
+    }
+
+    /// Ordinals are written as text, since they are too large for many readers of JSON.
+    private EventData mark(RecordedEvent handled, long beginning) {
+        JsonObject json = new JsonObject();
+        json.addProperty("ordinal", Long.toString(handled.ordinal()));
+        json.addProperty("beginning", Long.toString(beginning));
+        return InputReference.to(handled).encode(HANDLED_TYPE, streams.handled(), json);
+    }
+
+    /// Stores the progress of the handlers, which leave no other trace. It stores nothing while a
+    /// stream is retried, and never passes a parked event.
     ///
+    /// @param beginning the ordinal of the first registration
     /// @return the ordinal up to which it is stored; −1 for none
-    long markHandled() {
+    long markHandled(long beginning) {
         Optional<GroupStatus> group =
                 groups.status(groups.handlers()).filter(it -> it.retryingStreams() == 0);
         long until = group.map(groups::handledUntil).orElse(-1L);
@@ -73,7 +101,7 @@ record ResumePoints(RidgelineClient client, ProcessStreams streams, ProcessGroup
             backward(streams.eventsPrefix())
                     .afterOrdinal(until + 1)
                     .first()
-                    .map(last -> InputReference.to(last).encode(HANDLED_TYPE, streams.handled()))
+                    .map(last -> mark(last, beginning))
                     .ifPresent(mark ->
                             client.append(streams.handled())
                                     .partitionKey(streams.eventsPrefix())

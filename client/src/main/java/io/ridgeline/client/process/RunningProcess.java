@@ -117,7 +117,7 @@ final class RunningProcess implements FreshStartListener {
         if (isClosed || isSuspended || client.isClosed()) {
             return;
         }
-        SortedSet<Integer> generations = registration.run(promisedNanos);
+        SortedSet<Integer> generations = registration.run(registered.getCount() > 0, promisedNanos);
         promisedNanos = OptionalLong.empty();
         registered.countDown();
         joinDecisions();
@@ -175,12 +175,17 @@ final class RunningProcess implements FreshStartListener {
         Optional<GroupStatus> existing = groups.status(name);
         String prefix = history.streams().eventsPrefix();
         if (existing.isEmpty()) {
-            long beginning = registration.log().read().releases().get(0).ordinal();
             options.handlers(client.group(name), prefix, existing)
-                    .from(ResumePoints.after(history.ofHandlers(beginning)))
+                    .from(ResumePoints.after(history.ofHandlers(beginning())))
                     .create();
         }
         return options.handlers(member(name), prefix, existing).start(this::handle);
+    }
+
+    /// {@return the ordinal of the first registration; −1 for none}
+    private long beginning() {
+        List<ReleaseLog.Registered> releases = registration.log().read().releases();
+        return releases.isEmpty() ? -1 : releases.get(0).ordinal();
     }
 
     private void handle(RecordedEvent event, Delivery delivery) throws Exception {
@@ -288,7 +293,7 @@ final class RunningProcess implements FreshStartListener {
         try {
             if (needsMark()) {
                 awaitCheckpoint();
-                lastMarked = registration.history().markHandled();
+                lastMarked = registration.history().markHandled(beginning());
             }
         } catch (RidgelineException e) {
             LOG.log(System.Logger.Level.DEBUG, "cannot store the progress of the handlers", e);

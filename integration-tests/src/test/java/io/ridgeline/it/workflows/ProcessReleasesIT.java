@@ -9,6 +9,7 @@ import io.ridgeline.client.GroupStart;
 import io.ridgeline.client.GroupStatus;
 import io.ridgeline.client.Position;
 import io.ridgeline.client.RidgelineClient;
+import io.ridgeline.client.Source;
 import io.ridgeline.client.process.ProcessDefinition;
 import io.ridgeline.client.process.ProcessRunner;
 import io.ridgeline.client.typed.Changes;
@@ -24,6 +25,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A process loses no input, whatever is deployed, and whatever happens to its groups.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -119,6 +122,101 @@ class ProcessReleasesIT {
         append("pay-8", "Paid", "Declined");
         start(taking(Declined.class).withdraw("Paid"));
         assertThat(notes("8")).containsExactly("Declined");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aWithdrawnInputThatIsAddedAgainIsNotLost(boolean isSameRelease) {
+        var first = taking(Declined.class, Paid.class);
+        var again = isSameRelease ? first : taking(Payment.class);
+        var undoing = taking(Declined.class).withdraw("Paid");
+        start(first).close();
+        var old = start(undoing);
+        var forward = start(again);
+        List<String> keys = List.of("a", "b", "c", "d", "e", "f", "g", "h");
+        keys.forEach(key -> append("pay-" + key, "Paid"));
+        assertThat(keys).allSatisfy(key -> assertThat(notes(key)).containsExactly("Paid"));
+
+        forward.close();
+        try (ClientWarnings warnings = new ClientWarnings(ProcessRunner.class.getName())) {
+            append("pay-7", "Paid", "Declined");
+            await().atMost(PATIENCE).until(() -> warnings.count("restart this release") > 0);
+        }
+        old.close();
+        start(undoing);
+        assertThat(notes("7")).containsExactly("Declined");
+    }
+
+    @Test
+    void theRestartOfAnOldCopyWithdrawsNothingFromAReleaseThatRuns() {
+        var undoing = taking(Declined.class).withdraw("Paid");
+        start(undoing);
+        start(taking(Declined.class, Paid.class));
+        start(undoing);
+
+        append("pay-7", "Paid");
+
+        assertThat(notes("7")).containsExactly("Paid");
+    }
+
+    private static ProcessDefinition.Builder<Orders, Event> takingPaidOfAnyPrefix() {
+        return taking().onInput(Paid.class, (_, _) -> "7", ProcessReleasesIT::note);
+    }
+
+    @Test
+    void anAddedPrefixCanBeWithdrawn() {
+        start(takingPaidOfAnyPrefix()).close();
+        start(takingPaidOfAnyPrefix().streamPrefix("bank-")).close();
+        try (ClientWarnings warnings = new ClientWarnings(ProcessRunner.class.getName())) {
+            start(takingPaidOfAnyPrefix());
+            append("bank-1", "Paid");
+            append("pay-1", "Paid");
+            await().atMost(PATIENCE).until(() -> warnings.count("only a newer release") > 0);
+            assertThat(warnings.count("withdrawPrefix(\"bank-\")")).isPositive();
+        }
+
+        start(takingPaidOfAnyPrefix().withdrawPrefix("bank-"));
+        assertThat(notes("7")).containsExactly("Paid");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void lostHandlersDoNotStartOverIfTheLastHandledEventIsGone(boolean isImported) {
+        List<String> handled = new CopyOnWriteArrayList<>();
+        var process = taking(Paid.class).onEvent(Noted.class, (_, key, _) -> handled.add(key));
+        var runner = start(process);
+        append("pay-7", "Paid");
+        store.awaitIdle(PATIENCE);
+        if (isImported) {
+            runner.close();
+            runner = start(process);
+        }
+        append("pay-8", "Paid");
+        store.awaitIdle(PATIENCE);
+        runner.close();
+        client.trim("orders/events/8").tombstone().send();
+        client.groups().delete("orders.handlers", false);
+        if (isImported) {
+            repeatMarksWithForeignOrdinals();
+        }
+
+        start(process);
+        append("pay-9", "Paid");
+        store.awaitIdle(PATIENCE);
+
+        assertThat(handled).containsExactly("7", "8", "9");
+    }
+
+    /// After an import, only the references of the marks are valid.
+    private void repeatMarksWithForeignOrdinals() {
+        String stream = "orders/process/handled";
+        Source marks = Source.stream(stream, "orders/events/");
+        for (var mark : client.read(marks).linearizable().stream().toList()) {
+            client.append(stream)
+                    .partitionKey("orders/events/")
+                    .event(mark.type(), mark.dataText().replaceAll("\"\\d{12,}\"", "\"1\""))
+                    .send();
+        }
     }
 
     @Test

@@ -42,6 +42,10 @@ public @interface ProcessManager {
     /// See [io.ridgeline.client.process.ProcessDefinition.Builder#withdraw].
     String[] withdrawn() default {};
 
+    /// {@return the prefixes of other releases that this one gives up} See
+    /// [io.ridgeline.client.process.ProcessDefinition.Builder#withdrawPrefix].
+    String[] withdrawnPrefixes() default {};
+
     /// {@return the place of the first input, if the process is new}
     ConsumerGroup.Start start() default ConsumerGroup.Start.END;
 
