@@ -7,8 +7,8 @@ import io.ridgeline.client.ParkedStream;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.RidgelineException;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
@@ -51,8 +51,8 @@ record ProcessGroups(RidgelineClient client, String process) {
     }
 
     /// {@return the generations of the router that have a group}
-    SortedSet<Integer> routerGenerations() {
-        SortedSet<Integer> found = new TreeSet<>();
+    NavigableSet<Integer> routerGenerations() {
+        NavigableSet<Integer> found = new TreeSet<>();
         ProcessNames names = new ProcessNames(process);
         client.groups().list().forEach(it -> names.generationOf(it.name()).ifPresent(found::add));
         return found;

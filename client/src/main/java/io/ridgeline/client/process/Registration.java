@@ -14,6 +14,7 @@ import io.ridgeline.client.Source;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -41,7 +42,7 @@ record Registration(
     /// @param isStart false if the runner only joins its groups again
     /// @param promisedNanos the time of a start that has returned before this registration
     /// @throws IllegalStateException if an input seems to be renamed
-    SortedSet<Integer> run(boolean isStart, OptionalLong promisedNanos) {
+    NavigableSet<Integer> run(boolean isStart, OptionalLong promisedNanos) {
         ReleaseLog.Content before = log.read();
         if (before.find(release).isEmpty()) {
             // A release that may not read its inputs must not make the others wait for it.
@@ -67,7 +68,7 @@ record Registration(
             neededAfter = missed.orElse(now.lastOrdinal()) - 1;
         }
         while (true) {
-            SortedSet<Integer> generations = groups().routerGenerations();
+            NavigableSet<Integer> generations = groups().routerGenerations();
             ReleaseLog.Content content = log.read();
             generations.add(content.router().generation());
             int last = generations.last();

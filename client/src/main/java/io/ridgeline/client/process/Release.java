@@ -124,7 +124,8 @@ record Release(
 
     /// {@return the prefix by which it takes an input that another release does not select}
     String prefixAddedTo(Release other, RecordedEvent event) {
-        Stream<String> keyAfter = Stream.ofNullable(inputs.get(event.type())).map(Input::keyAfter);
+        Input input = inputs.get(event.type());
+        Stream<String> keyAfter = input == null ? Stream.empty() : Stream.of(input.keyAfter());
         return Stream.concat(prefixes.stream(), keyAfter)
                 .filter(it -> !it.isEmpty() && has(it, event) && !other.prefixes.contains(it))
                 .findFirst()

@@ -12,11 +12,11 @@ import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.RidgelineException;
 import java.time.Duration;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -117,7 +117,8 @@ final class RunningProcess implements FreshStartListener {
         if (isClosed || isSuspended || client.isClosed()) {
             return;
         }
-        SortedSet<Integer> generations = registration.run(registered.getCount() > 0, promisedNanos);
+        NavigableSet<Integer> generations =
+                registration.run(registered.getCount() > 0, promisedNanos);
         promisedNanos = OptionalLong.empty();
         registered.countDown();
         joinDecisions();

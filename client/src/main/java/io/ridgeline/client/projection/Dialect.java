@@ -55,7 +55,7 @@ enum Dialect {
             "MariaDB",
             "LONGTEXT",
             " ENGINE = InnoDB CHARACTER SET utf8mb4 COLLATE utf8mb4_nopad_bin") {
-        /// The driver's `getCatalog` and `setCatalog` do nothing with `useCatalogTerm=SCHEMA`.
+        // The driver's `getCatalog` and `setCatalog` do nothing with `useCatalogTerm=SCHEMA`.
         @Override
         @Nullable String currentSchema(Connection connection) throws SQLException {
             return textOf(connection, "SELECT DATABASE()");
@@ -66,8 +66,8 @@ enum Dialect {
             return home;
         }
 
-        /// The time zone stays, since the driver converts times in a zone of its own, which that of
-        /// the session must match.
+        // The time zone stays, since the driver converts times in a zone of its own, which that of
+        // the session must match.
         @Override
         Restore enter(Tables sql, String schema, Duration idleMax, boolean isUtc)
                 throws SQLException {
@@ -88,7 +88,7 @@ enum Dialect {
                             "SET idle_transaction_timeout = CAST(COALESCE(@ridgeline_idle, @@idle_transaction_timeout) AS UNSIGNED), @ridgeline_idle = NULL");
         }
 
-        /// The server's default character set may be another than the application's.
+        // The server's default character set may be another than the application's.
         @Override
         void createSchema(Tables sql, String schema) throws SQLException {
             sql.execute(

@@ -29,6 +29,7 @@ final class PostgresCatalog {
     /// A visible row whose writer is in progress is this transaction's. A foreign key marks the
     /// table that it refers to as having triggers. An extension serves the whole database,
     /// whichever schema has it.
+    @SuppressWarnings("InlineFormatString") // The query is too long for its caller.
     private static final String FOREIGN =
             """
             , written AS MATERIALIZED (SELECT * FROM (%s) recent WHERE place <> ALL (string_to_array(?, ' ')))

@@ -4,7 +4,6 @@ import static io.ridgeline.it.projections.Accounts.PATIENCE;
 import static io.ridgeline.it.projections.Accounts.assertFails;
 import static io.ridgeline.it.projections.Accounts.execute;
 import static io.ridgeline.it.projections.Accounts.until;
-import static io.ridgeline.it.projections.Accounts.valueOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
@@ -170,7 +169,9 @@ class SurroundingsIT {
 
         accounts.start(pool, 1, false).after(Position.START);
 
-        assertThat(valueOf(pool, "SELECT count(*) FROM pg_tables WHERE schemaname = 'public'"))
+        assertThat(
+                        Accounts.valueOf(
+                                pool, "SELECT count(*) FROM pg_tables WHERE schemaname = 'public'"))
                 .isEqualTo("0");
     }
 
@@ -179,7 +180,8 @@ class SurroundingsIT {
         DataSource pool = postgres();
         execute(pool, "CREATE TABLE ridgeline_projections (projection VARCHAR(100), version INT)");
         ReadModel first = accounts.start(pool, 1, false).after(Position.START);
-        assertThat(valueOf(pool, "SELECT version FROM ridgeline_projections")).isEqualTo("1");
+        assertThat(Accounts.valueOf(pool, "SELECT version FROM ridgeline_projections"))
+                .isEqualTo("1");
 
         execute(pool, "DROP TABLE ridgeline_projections");
 
@@ -191,7 +193,7 @@ class SurroundingsIT {
     @Test
     void aRoleThatMayNotCreateSchemasUsesRebuildsAndRetiresPreparedOnes() throws SQLException {
         HikariDataSource admin = postgres();
-        String role = "role_" + valueOf(admin, "SELECT current_database()");
+        String role = "role_" + Accounts.valueOf(admin, "SELECT current_database()");
         execute(
                 admin,
                 "CREATE ROLE %1$s LOGIN; CREATE SCHEMA %2$s_v1; GRANT ALL ON SCHEMA %2$s_v1 TO %1$s; CREATE SCHEMA %2$s_v2 AUTHORIZATION %1$s"
@@ -205,7 +207,9 @@ class SurroundingsIT {
         until(() -> accounts.assertComplete(next));
         Projections.of(client).retire(accounts.name, 1, PATIENCE);
 
-        assertThat(valueOf(admin, "SELECT to_regclass('" + accounts.name + "_v1.accounts')"))
+        assertThat(
+                        Accounts.valueOf(
+                                admin, "SELECT to_regclass('" + accounts.name + "_v1.accounts')"))
                 .isEqualTo("null");
         assertFails(
                 ErrorCode.INVALID_REQUEST,
@@ -262,7 +266,7 @@ class SurroundingsIT {
         model.after(accounts.deposit("a", 1));
 
         assertFails(ErrorCode.GROUP_BLOCKED, reported, () -> model.after(accounts.deposit("a", 2)));
-        assertThat(valueOf(pool, "SELECT count(*) FROM totals")).isEqualTo("0");
+        assertThat(Accounts.valueOf(pool, "SELECT count(*) FROM totals")).isEqualTo("0");
     }
 
     @ParameterizedTest
@@ -284,7 +288,7 @@ class SurroundingsIT {
         client.erasures().erase(Erase.stream(accounts.stream("a")));
 
         assertThat(accounts.rows(model.after(Position.START))).isEmpty();
-        assertThat(valueOf(pool, "SELECT card FROM uses")).isEqualTo("null");
+        assertThat(Accounts.valueOf(pool, "SELECT card FROM uses")).isEqualTo("null");
     }
 
     @Test
@@ -335,7 +339,7 @@ class SurroundingsIT {
 
     private void storesUtc(HikariDataSource pool, String type, String zone) throws SQLException {
         pool.setMaximumPoolSize(2);
-        String before = valueOf(pool, zone);
+        String before = Accounts.valueOf(pool, zone);
         ReadModel model =
                 accounts.start(
                         builder(pool, 1)
@@ -350,7 +354,7 @@ class SurroundingsIT {
                                         "SELECT CONCAT(placed, '') FROM times",
                                         row -> row.getString(1)))
                 .containsExactly("2027-01-31 23:30:00");
-        assertThat(valueOf(pool, zone)).isEqualTo(before);
+        assertThat(Accounts.valueOf(pool, zone)).isEqualTo(before);
     }
 
     /// Its rows would otherwise be in two zones.
@@ -380,7 +384,7 @@ class SurroundingsIT {
         accounts.retryBriefly(model);
 
         assertThat(
-                        valueOf(
+                        Accounts.valueOf(
                                 pool,
                                 "SELECT count(*) FROM information_schema.tables WHERE table_schema = DATABASE()"))
                 .isEqualTo("0");
