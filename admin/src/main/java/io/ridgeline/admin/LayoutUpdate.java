@@ -6,6 +6,7 @@ import io.ridgeline.client.LayoutChange;
 import io.ridgeline.client.LayoutPlan;
 import io.ridgeline.client.LayoutStatus;
 import io.ridgeline.client.Operations;
+import io.ridgeline.client.RidgelineException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -78,7 +79,17 @@ public record LayoutUpdate(
                                     .map(ReplicaState::of)
                                     .orElse(ReplicaState.SILENT)
                             == ReplicaState.INTACT) {
-                transfers.add(Transfer.run(context, each.partition(), preferred, false));
+                try {
+                    transfers.add(Transfer.run(context, each.partition(), preferred, false));
+                } catch (RidgelineException e) {
+                    throw new OperationException(
+                            e.code(),
+                            "%s moved, but not that of %s: %s"
+                                    .formatted(
+                                            Plurals.counted(transfers.size(), "coordinator"),
+                                            PartitionNumbers.name(each.partition()),
+                                            e.getMessage()));
+                }
             }
         }
         return transfers;
@@ -151,6 +162,7 @@ public record LayoutUpdate(
                 .put("dryRun", dryRun)
                 .put("moves", plan.moves(), ClientJson::of)
                 .put("copyMillis", plan.copyTime().toMillis())
-                .putIfAny("children", children());
+                .putIfAny("children", children())
+                .putIfAny("transferred", transfers.stream().map(Transfer::partition).toList());
     }
 }

@@ -39,6 +39,12 @@ public record Verification(PartitionReport report) implements OperationResult {
     }
 
     @Override
+    public boolean changes() {
+        return !report.isIntact()
+                || report.replicas().stream().anyMatch(each -> each.repairedEntries() > 0);
+    }
+
+    @Override
     public String describe() {
         return PartitionNumbers.name(report.partition()) + ": " + states();
     }

@@ -5,6 +5,7 @@ import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.client.Erase;
 import io.ridgeline.client.EraseResult;
 import io.ridgeline.client.RidgelineClient;
+import java.util.TreeSet;
 
 /// Answers the requests that erase events, and that ask for the receipt.
 final class ErasureRequests {
@@ -14,16 +15,25 @@ final class ErasureRequests {
     static JsonFields erase(RidgelineClient client, Parameters parameters) {
         Erase events = selection(parameters);
         EraseResult preview = client.erasures().preview(events);
-        // Further events of the same streams are erased, too. A count that ran out of time varies.
         String token =
                 parameters.requireToken(
-                        preview.isLowerBound() ? "many" : Long.toString(preview.streams()),
-                        "the selection has other streams by now");
+                        streamsOf(preview), "the selection has other streams by now");
         boolean executes = parameters.flag("execute");
         EraseResult result = executes ? client.erasures().erase(events) : preview;
         return ErasureJson.result(result, !executes)
                 .put("token", token)
                 .put("changes", result.events() > 0 || result.isLowerBound());
+    }
+
+    /// Further events of the same streams are erased, too. The examples of many streams vary, and
+    /// so does a count that ran out of time.
+    private static String streamsOf(EraseResult preview) {
+        if (preview.isLowerBound()) {
+            return "many";
+        }
+        return preview.streams() > preview.exampleStreams().size()
+                ? Long.toString(preview.streams())
+                : new TreeSet<>(preview.exampleStreams()).toString();
     }
 
     static JsonFields receipt(RidgelineClient client) {

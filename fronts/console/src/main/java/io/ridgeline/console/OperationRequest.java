@@ -70,8 +70,7 @@ final class OperationRequest {
                     changeLayout(
                             LayoutChange.move(
                                     parameters.partition(), node(), parameters.required("to")));
-            case "balance" ->
-                    report(LayoutUpdate.balance(context, ifUnchanged(LayoutChange.balance())));
+            case "balance" -> balance();
             case "split" ->
                     changeLayout(
                             LayoutChange.split(parameters.partition()), parameters.partition());
@@ -196,6 +195,20 @@ final class OperationRequest {
                     ErrorCode.COMMAND_REFUSED, "this was done already: " + update.describe());
         }
         report(update);
+    }
+
+    /// Moving a coordinator leaves the version of the layout alone, so the token names those, too.
+    private void balance() {
+        long version = client.operations().layout().version();
+        LayoutUpdate plan =
+                LayoutUpdate.balance(new OperationContext(client, true), LayoutChange.balance());
+        requireUnchanged(
+                version + " " + plan.transfers().stream().map(Transfer::partition).toList(),
+                "the layout or its coordinators have changed");
+        report(
+                dryRun
+                        ? plan
+                        : LayoutUpdate.balance(context, LayoutChange.balance().ifVersion(version)));
     }
 
     /// The token is the version of the layout at the dry run.

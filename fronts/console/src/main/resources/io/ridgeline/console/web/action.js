@@ -47,6 +47,7 @@ export function actions(name, { update }, onEnded) {
     update();
     /** @type {Run<T>} */
     const ended = await ask(name, request, undefined, ACTION_MILLIS).then((result) => ({ request, result }), (error) => ({ request, error }));
+    if (request.execute) dispatchEvent(new Event('executed'));
     await onEnded?.(ended);
     run = ended;
     update();

@@ -88,7 +88,7 @@ export async function* lines(name, parameters, signal) {
 /** Repeats a request while the tab is visible. The result holds the last `answer`, and the current `error`. */
 export function poll(name, parameters, pauseMillis, { signal, update, track }, deadlineMillis = READ_MILLIS) {
   const state = {};
-  state.pauseMillis = pauseMillis;
+  Object.assign(state, { pauseMillis });
   track(name, state);
   async function repeat() {
     if (signal.aborted) return;

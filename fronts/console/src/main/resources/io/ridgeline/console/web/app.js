@@ -268,6 +268,8 @@ const frame = (freshness) => html`
 
 document.documentElement.dataset.theme = localStorage.getItem(THEME) ?? '';
 addEventListener('hashchange', onAddress);
+// The pages that were loaded before may have erased data.
+addEventListener('executed', () => memories.clear());
 addEventListener('reload-view', reloadView);
 setInterval(() => session && update(), PULSE_MILLIS);
 addEventListener('login-refused', checkLogin);

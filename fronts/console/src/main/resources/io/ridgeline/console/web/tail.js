@@ -1,7 +1,7 @@
 // The live tail: new events as they arrive. After any interruption, it resumes where it was.
 import { html, nothing } from './template.js';
 import { lines } from './api.js';
-import { counted } from './format.js';
+import { counted, time } from './format.js';
 import { isTrusted, markAnswered } from './freshness.js';
 import { undecodedNote } from './scan.js';
 import { badge, errorNotice, table } from './widgets.js';
@@ -33,6 +33,8 @@ export function liveTail(columns, { parameters, signal, update, track }) {
   let items = [];
   const counts = { omitted: 0, undecoded: 0 };
   let after = '';
+  /** The tail has all events from this time on. */
+  let since = 0;
 
   /** Returns whether the node has ended the tail for good. */
   async function readLines() {
@@ -44,6 +46,7 @@ export function liveTail(columns, { parameters, signal, update, track }) {
       after = line.position ?? after;
       if (line.stalled.length) state = 'waiting for a quorum';
       else state = line.live ? 'live' : 'connecting';
+      if (line.position) since ||= Date.now();
       if (state === 'live') markAnswered(source);
       update();
       if (line.isOver) return true;
@@ -85,6 +88,7 @@ export function liveTail(columns, { parameters, signal, update, track }) {
       <div class="heading">
         <span id="tail">
           ${state === 'live' && !isTrusted() ? badge('interrupted', 'warning') : badge(state, state === 'live' ? 'good' : 'warning')}
+          ${since ? html`<small>since ${time(since)}</small>` : nothing}
           ${counts.omitted ? html`<small>Too fast to show: ${counted(counts.omitted, 'event')} left out. Narrow the filter.</small>` : nothing}
           ${undecodedNote(counts.undecoded)}
         </span>

@@ -55,8 +55,8 @@ export function erasure(context) {
   }
 
   /** @param {Run<Result>} ended */
-  function onEnded({ request, error }) {
-    if (request?.execute) {
+  function onEnded({ request, result, error }) {
+    if (request?.execute || (isErasureInDoubt && result?.changes === false)) {
       isErasureInDoubt = Boolean(error);
       watchReceipt();
     } else if (error?.key && !request?.partitionKey) {

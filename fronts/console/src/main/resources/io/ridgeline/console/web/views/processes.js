@@ -1,7 +1,7 @@
 // The processes, and one of their instances with its events, timers and failures.
 import { html, nothing } from '../template.js';
 import { actions } from '../action.js';
-import { load, poll } from '../api.js';
+import { poll } from '../api.js';
 import { eventAddress, typeOf } from '../event-links.js';
 import { sentence, time } from '../format.js';
 import { badge, errorNotice, facts, field, link, submitTo, table } from '../widgets.js';
@@ -42,18 +42,17 @@ function list(context) {
     ['Lag', (each) => `${Math.round(each.lagSeconds)} s`],
     ['Parked', (each) => each.parked],
   ];
-  return () => found.error
-    ? errorNotice(found.error)
-    : html`<section class="card">${table('Processes', columns, found.answer?.items, 'No process has run yet.')}</section>`;
+  return () => html`
+    ${errorNotice(found.error)}
+    <section class="card">${table('Processes', columns, found.answer?.items, 'No process has run yet.')}</section>`;
 }
 
 /**
  * Shows failures, and lets an operator retry them.
  * @param {Context} context
- * @param {() => void} onRetried
  */
-function failures({ parameters: { process, key = '' }, session, update }, onRetried) {
-  const action = actions('operation', { update }, onRetried);
+function failures({ parameters: { process, key = '' }, session, update }) {
+  const action = actions('operation', { update });
   /** @type {Column<Parked>[]} */
   const columns = [
     ['Instance', (each) => (each.key === null ? `an input in ${each.stream}` : html`<a href=${link('processes', { process, key: each.key })}>${each.key}</a>`)],
@@ -84,10 +83,10 @@ const keyForm = ({ parameters: { process, key = '' } }) => html`
 function oneProcess(context) {
   /** @type {Loaded<Process>} */
   const found = poll('process', { process: context.parameters.process }, POLL_MILLIS, context);
-  const parked = failures(context, () => {});
+  const parked = failures(context);
   return () => html`
     ${keyForm(context)} ${errorNotice(found.error)}
-    ${found.answer && !found.error ? html`
+    ${found.answer ? html`
       ${facts([['State', stateBadge(found.answer)], ['Runners', found.answer.runners], ['Parked', found.answer.parked]])}
       ${problems(found.answer)} ${parked(found.answer.failures)}` : nothing}`;
 }
@@ -95,10 +94,9 @@ function oneProcess(context) {
 /** @param {Context} context */
 function instance(context) {
   const { process, key } = context.parameters;
-  /** @returns {Loaded<Instance>} */
-  const fetchInstance = () => load('instance', { process, key }, context);
-  let found = fetchInstance();
-  const parked = failures(context, () => { found = fetchInstance(); });
+  /** @type {Loaded<Instance>} */
+  const found = poll('instance', { process, key }, POLL_MILLIS, context);
+  const parked = failures(context);
   /** @type {Column<EventRow>[]} */
   const events = [
     ['Time', (each) => time(each.created)],
