@@ -170,6 +170,8 @@ class ValueFormsTest {
                     "ID",
                     "J",
                     "K",
+                    "KEY",
+                    "PROCESS",
                     "K=V",
                     "KIND",
                     "M",
