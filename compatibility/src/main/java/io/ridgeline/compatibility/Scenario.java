@@ -66,6 +66,7 @@ final class Scenario {
             runGroups();
             runWebhooks();
             runProjections(cluster);
+            runProcesses();
             runMonitoring(cluster, management);
             runReplicas();
             runLayout();
@@ -279,6 +280,18 @@ final class Scenario {
         step("projection retire orders 1 --yes --within 1m").exitsWith(1).run();
         step("projection retire orders 1 --keep-tables --yes").ignoring(timed).run();
         run("projection await-erasures --within 1m");
+    }
+
+    /// The commands know a process by the group of its decisions.
+    private void runProcesses() throws IOException, InterruptedException {
+        String[] timed = {".checkpointTime", ".lagEvents", ".catchUpSeconds", ".problem"};
+        step("group create checkout.decisions --mode shared --prefix checkout/inbox/")
+                .ignoring(timed)
+                .run();
+        step("process list").ignoring(timed).run();
+        step("process show checkout").ignoring(timed).run();
+        run("process retry checkout --all");
+        step("group delete checkout.decisions --yes").ignoring(timed).run();
     }
 
     private static void awaitEnd(FutureTask<Json> command, String name)

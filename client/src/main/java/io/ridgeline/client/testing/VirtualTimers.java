@@ -3,6 +3,8 @@ package io.ridgeline.client.testing;
 import io.ridgeline.client.typed.TypedTimer;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -12,7 +14,8 @@ import java.util.Optional;
 ///
 /// @param pending in the order in which they fire
 record VirtualTimers<E>(Instant now, List<Pending<E>> pending) {
-    private static final Instant DUE_MIN = Instant.parse("1980-01-01T00:00:00Z");
+    private static final Instant DUE_MIN =
+            LocalDate.of(1980, 1, 1).atStartOfDay().toInstant(ZoneOffset.UTC);
 
     record Pending<E>(Instant due, TypedTimer<? extends E> timer) {
         E event() {

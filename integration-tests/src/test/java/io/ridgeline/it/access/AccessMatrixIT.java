@@ -648,7 +648,11 @@ class AccessMatrixIT {
                 "POST /console/api",
                 "nodes subscribers audit streams operation");
         put(rows, Audience.READERS, "POST /console/api", "effects recent");
-        put(rows, Audience.ANY_ROLE, "POST /console/api", "groups schemas schema");
+        put(
+                rows,
+                Audience.ANY_ROLE,
+                "POST /console/api",
+                "groups processes process instance schemas schema");
         put(rows, Audience.ERASERS_OF_THE_STREAM, "POST /console/api", "erase");
         put(rows, Audience.ERASERS_AND_OPERATORS, "POST /console/api", "receipt");
         put(
@@ -697,6 +701,8 @@ class AccessMatrixIT {
                     case "/console/api/effects" ->
                             "'ids': '%s', 'after': '0'".formatted(foreign.id());
                     case "/console/api/search" -> "'stream': '%s', 'text': 'x'".formatted(FOREIGN);
+                    case "/console/api/process", "/console/api/instance" ->
+                            "'process': 'absent', 'key': '7'";
                     case "/console/api/schema" -> "'type': 'T'";
                     default ->
                             "'by': 'stream', 'stream': '%s', 'version': '0', 'partition': '0', 'sequence': '0', 'group': '%s'"
