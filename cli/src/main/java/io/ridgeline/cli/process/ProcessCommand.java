@@ -62,10 +62,7 @@ public final class ProcessCommand extends CommandGroup {
             }
             try (RidgelineClient client = connect()) {
                 ProcessRetry retry = ProcessRetry.run(client, false, name, keys);
-                print(
-                        retry.failures().isEmpty() ? "unchanged" : "retrying",
-                        retry.describe(),
-                        retry.toJson());
+                print(retry.changes() ? "retrying" : "unchanged", retry.describe(), retry.toJson());
             }
             return 0;
         }

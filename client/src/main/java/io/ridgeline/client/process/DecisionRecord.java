@@ -1,7 +1,8 @@
 package io.ridgeline.client.process;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
+import static io.ridgeline.client.process.JsonNames.array;
+import static io.ridgeline.client.process.JsonNames.names;
+
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.ridgeline.api.forms.ReservedNames;
@@ -24,13 +25,9 @@ record DecisionRecord(
         JsonObject json = JsonParser.parseString(stored.dataText()).getAsJsonObject();
         return new DecisionRecord(
                 json.get("input").getAsLong(),
-                names(json.getAsJsonArray("timersSet")),
-                names(json.getAsJsonArray("timersEnded")),
+                names(json, "timersSet"),
+                names(json, "timersEnded"),
                 json.get("ended").getAsBoolean());
-    }
-
-    private static List<String> names(JsonArray array) {
-        return array.asList().stream().map(JsonElement::getAsString).toList();
     }
 
     /// {@return the event, with this thread's cause, which the events of timers inherit}
@@ -41,11 +38,5 @@ record DecisionRecord(
         json.add("timersEnded", array(timersEnded));
         json.addProperty("ended", hasEnded);
         return Correlation.addTo(EventData.json(TYPE, json.toString()));
-    }
-
-    private static JsonArray array(List<String> names) {
-        JsonArray array = new JsonArray();
-        names.forEach(array::add);
-        return array;
     }
 }

@@ -1,7 +1,8 @@
 package io.ridgeline.client.process;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
+import static io.ridgeline.client.process.JsonNames.array;
+import static io.ridgeline.client.process.JsonNames.names;
+
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.ridgeline.api.forms.Prefixes;
@@ -205,15 +206,5 @@ record Release(
                 names(json, "handled"),
                 names(json, "withdrawn"),
                 names(json, "withdrawnPrefixes"));
-    }
-
-    private static List<String> names(JsonObject json, String member) {
-        return json.getAsJsonArray(member).asList().stream().map(JsonElement::getAsString).toList();
-    }
-
-    private static JsonArray array(List<String> names) {
-        JsonArray array = new JsonArray();
-        names.forEach(array::add);
-        return array;
     }
 }

@@ -1,5 +1,6 @@
 package io.ridgeline.client.process;
 
+import io.ridgeline.api.forms.ProcessNames;
 import io.ridgeline.client.Delivery;
 import io.ridgeline.client.FreshStartListener;
 import io.ridgeline.client.Group;
@@ -250,7 +251,7 @@ final class RunningProcess implements FreshStartListener {
         } catch (OtherReleaseException e) {
             if (e.isRunning) {
                 handOver(group, e);
-            } else if (isRouter(group)) {
+            } else if (ProcessNames.isRouter(group)) {
                 warn(String.valueOf(e.getMessage()));
             } else {
                 // As a failure, it holds up only its instance.
@@ -267,13 +268,9 @@ final class RunningProcess implements FreshStartListener {
             background.execute(() -> {
                 members.leave(group::equals);
                 handingOver.remove(group);
-                connectAfter(isRouter(group) ? Duration.ZERO : ABSENCE);
+                connectAfter(ProcessNames.isRouter(group) ? Duration.ZERO : ABSENCE);
             });
         }
-    }
-
-    private boolean isRouter(String group) {
-        return !group.equals(groups.decisions()) && !group.equals(groups.handlers());
     }
 
     private void warn(String message) {
@@ -316,7 +313,7 @@ final class RunningProcess implements FreshStartListener {
         synchronized (this) {
             isSuspended = true;
         }
-        members.leave(this::isRouter);
+        members.leave(ProcessNames::isRouter);
     }
 
     @Override
@@ -344,7 +341,7 @@ final class RunningProcess implements FreshStartListener {
             isSuspended = true;
         }
         Predicate<String> isHandlers = groups.handlers()::equals;
-        members.leave(this::isRouter);
+        members.leave(ProcessNames::isRouter);
         members.leave(isHandlers.negate());
         markHandled();
         members.leave(isHandlers);

@@ -186,10 +186,16 @@ final class OperationRequest {
                 .run(context);
     }
 
+    /// The token is the version of the layout at the dry run.
     private void changeLayout(LayoutChange change, Integer... parents) {
+        long version = dryRun ? client.operations().layout().version() : parameters.number("token");
+        token = Long.toString(version);
         LayoutUpdate update =
-                LayoutUpdate.run(context, ifUnchanged(change), List.of(parents))
-                        .comparedTo(Long.parseLong(token));
+                LayoutUpdate.run(
+                                context,
+                                dryRun ? change : change.ifVersion(version),
+                                List.of(parents))
+                        .comparedTo(version);
         if (parents.length > 0 && !update.changes()) {
             throw new ConsoleError(
                     ErrorCode.COMMAND_REFUSED, "this was done already: " + update.describe());
@@ -209,13 +215,6 @@ final class OperationRequest {
                 dryRun
                         ? plan
                         : LayoutUpdate.balance(context, LayoutChange.balance().ifVersion(version)));
-    }
-
-    /// The token is the version of the layout at the dry run.
-    private LayoutChange ifUnchanged(LayoutChange change) {
-        long version = dryRun ? client.operations().layout().version() : parameters.number("token");
-        token = Long.toString(version);
-        return dryRun ? change : change.ifVersion(version);
     }
 
     private void merge(List<Integer> parents) {

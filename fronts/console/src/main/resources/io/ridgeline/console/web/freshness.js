@@ -29,7 +29,7 @@ export const isTrusted = () => mayClaim;
 export const isOutdated = ({ at, error, pauseMillis }) => Boolean(error) || Date.now() - (at ?? Infinity) > (pauseMillis ?? Infinity) + GRACE_MILLIS;
 
 /** Returns the reason why reads may lack events at the moment; empty if there is none. */
-export function quorumProblem() {
+function quorumProblem() {
   const partitions = pulse.answer?.withoutQuorum;
   if (partitions === null) return 'the node is starting or stopping';
   return partitions?.length ? `no quorum in ${counted(partitions.length, 'partition')}` : '';

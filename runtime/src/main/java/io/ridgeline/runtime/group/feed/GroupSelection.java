@@ -60,16 +60,16 @@ public final class GroupSelection {
     private final EventFilter filter;
     private final long createdOrdinal;
 
-    /// The name of the group; empty if only the definition matters.
-    private final String group;
+    /// Whether the group routes the inputs of a process; false if only the definition matters.
+    private final boolean isRouter;
 
     private GroupSelection(GroupDefinition definition) {
-        this(definition, EventFilter.of(definition.getFilter()), Long.MAX_VALUE, "");
+        this(definition, EventFilter.of(definition.getFilter()), Long.MAX_VALUE, false);
     }
 
     private GroupSelection(
-            GroupDefinition definition, EventFilter filter, long createdOrdinal, String group) {
-        this.group = group;
+            GroupDefinition definition, EventFilter filter, long createdOrdinal, boolean isRouter) {
+        this.isRouter = isRouter;
         this.definition = definition;
         this.filter = filter;
         this.createdOrdinal = createdOrdinal;
@@ -79,7 +79,8 @@ public final class GroupSelection {
     ///
     /// @param groupId the id of that group, which is the time of its creation
     public GroupSelection ofGroup(String name, long groupId) {
-        return new GroupSelection(definition, filter, createdOrdinal(groupId), name);
+        return new GroupSelection(
+                definition, filter, createdOrdinal(groupId), ProcessNames.isRouter(name));
     }
 
     /// {@return the last ordinal before the creation of a group; −1 if its time is 0}
@@ -155,7 +156,10 @@ public final class GroupSelection {
     public static GroupSelection decode(String name, ByteBuffer encoded) {
         GroupDefinition definition = parse(encoded);
         return new GroupSelection(
-                definition, EventFilter.of(definition.getFilter()), Long.MAX_VALUE, name);
+                definition,
+                EventFilter.of(definition.getFilter()),
+                Long.MAX_VALUE,
+                ProcessNames.isRouter(name));
     }
 
     private static GroupDefinition parse(ByteBuffer definition) {
@@ -284,7 +288,7 @@ public final class GroupSelection {
     /// A router needs the timers of its process, and may take the events of other processes.
     private boolean isOfUnnamedProcess(Transaction transaction, Events event) {
         String process = ProcessEvents.processOf(transaction, event);
-        return process != null && !filter.asksFor(process) && !ProcessNames.isRouter(group);
+        return process != null && !filter.asksFor(process) && !isRouter;
     }
 
     TrimmedEvents trimmedEvents() {
