@@ -31,29 +31,37 @@ public final class LostTombstones {
     public static Optional<Entry> rebuild(
             Connection connection, PartitionId partition, LogTable.Row damaged)
             throws SQLException {
-        long sequence = damaged.nextSequence() - 1;
         try (PreparedStatement statement = connection.prepareStatement(SELECT)) {
             statement.setInt(1, partition.value());
-            statement.setLong(2, sequence);
+            statement.setLong(2, damaged.nextSequence() - 1);
             try (ResultSet rows = statement.executeQuery()) {
                 if (damaged.checksum() == 0 || !rows.next()) {
                     return Optional.empty();
                 }
-                Transaction tombstone =
-                        Trim.tombstone(new StreamKey(rows.getString(1), rows.getString(2)))
-                                .toTransaction(rows.getObject(3, UUID.class), rows.getLong(5));
-                tombstone.assign(sequence, new long[] {rows.getLong(4)});
-                Trim.assign(tombstone, Trim.DELETED);
-                long commitTime = rows.getLong(6);
-                return Optional.of(
-                                Entry.of(
-                                        partition,
-                                        new LogPosition(damaged.index(), damaged.epoch()),
-                                        commitTime == 0
-                                                ? tombstone
-                                                : tombstone.committedAt(commitTime)))
-                        .filter(damaged::matches);
+                // The row lacks the trim's kind, so the checksum has to tell it.
+                for (Trim.Kind kind : Trim.Kind.values()) {
+                    Entry candidate = tombstone(kind, rows, partition, damaged);
+                    if (damaged.matches(candidate)) {
+                        return Optional.of(candidate);
+                    }
+                }
+                return Optional.empty();
             }
         }
+    }
+
+    private static Entry tombstone(
+            Trim.Kind kind, ResultSet event, PartitionId partition, LogTable.Row damaged)
+            throws SQLException {
+        Transaction tombstone =
+                Trim.tombstone(new StreamKey(event.getString(1), event.getString(2)))
+                        .toTransaction(kind, event.getObject(3, UUID.class), event.getLong(5));
+        tombstone.assign(damaged.nextSequence() - 1, new long[] {event.getLong(4)});
+        Trim.assign(tombstone, Trim.DELETED);
+        long commitTime = event.getLong(6);
+        return Entry.of(
+                partition,
+                new LogPosition(damaged.index(), damaged.epoch()),
+                commitTime == 0 ? tombstone : tombstone.committedAt(commitTime));
     }
 }
