@@ -226,11 +226,11 @@ final class OperationRequest {
                 parents.toArray(Integer[]::new));
     }
 
-    /// Without steps, the page does not offer the execution.
+    /// It cannot be undone, so the page must not offer it while the dry run finds obstacles.
     private void finishUpgrade() {
         report(Upgrade.plan(context).run(context));
-        if (!problems.isEmpty()) {
-            steps.clear();
+        if (dryRun && !problems.isEmpty()) {
+            changes = false;
         }
     }
 

@@ -4,9 +4,9 @@ import io.restassured.response.Response;
 import io.ridgeline.it.wire.Http;
 
 /// Sends the requests of the console's page.
-record Console(int port) {
+public record Console(int port) {
     /// @param json may have single quotes
-    Response ask(String request, String json) {
+    public Response ask(String request, String json) {
         return new Http(port)
                 .with(json)
                 .basePath("/console/api")

@@ -53,7 +53,8 @@ class LostTombstonesTest {
                 DriverManager.getConnection(settings.get("url"), settings.get("username"), "")) {
             connection.setSchema(settings.get("schema"));
 
-            assertThat(LostTombstones.rebuild(connection, P, damaged)).contains(entry);
+            assertThat(LostTombstones.rebuild(connection, P, damaged).map(Entry::encoded))
+                    .contains(entry.encoded());
         }
     }
 }
