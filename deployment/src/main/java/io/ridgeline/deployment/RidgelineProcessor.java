@@ -145,6 +145,18 @@ final class RidgelineProcessor {
                 ManagementLoops.OPTIONS_FIELD);
     }
 
+    /// Caffeine loads a class for each combination of features by its name. Quarkus registers those
+    /// of caches with a maximum size, but not all of those with a maximum weight.
+    @BuildStep
+    ReflectiveClassBuildItem weighedCaches() {
+        return ReflectiveClassBuildItem.builder(
+                        "com.github.benmanes.caffeine.cache.SSMW",
+                        "com.github.benmanes.caffeine.cache.PSMW")
+                .constructors()
+                .fields()
+                .build();
+    }
+
     /// Lets [ManagementLoops] add TLS to a plain management port in native images.
     @BuildStep
     ReflectiveFieldBuildItem httpServerSocket() {
