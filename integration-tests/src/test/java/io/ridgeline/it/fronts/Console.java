@@ -5,7 +5,7 @@ import io.ridgeline.it.wire.Http;
 
 /// Sends the requests of the console's page.
 public record Console(int port) {
-    /// @param json may have single quotes
+    /// Posts a request, whose JSON may have single quotes.
     public Response ask(String request, String json) {
         return new Http(port)
                 .with(json)
