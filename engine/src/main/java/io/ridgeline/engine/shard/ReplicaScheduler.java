@@ -5,7 +5,6 @@ import io.ridgeline.spi.Incarnation;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.PriorityQueue;
 import java.util.Queue;
 
 /// The time of the current input, and the work for which replicas wait: timers, the end of the
@@ -13,27 +12,11 @@ import java.util.Queue;
 final class ReplicaScheduler {
     private static final long PAGES_PER_TURN_MAX = 64;
 
-    private final PriorityQueue<Timer> timers = new PriorityQueue<>();
+    private final TimerQueue<HostedReplica> timers = new TimerQueue<>(HostedReplica::timerAt);
     private final Queue<PageRequest> pageRequests = new ArrayDeque<>();
     private List<HostedReplica> touched = new ArrayList<>();
     private List<HostedReplica> awaitingSync = new ArrayList<>();
     private long now;
-    private long timerOrder;
-
-    private record Timer(long atNanos, long order, HostedReplica replica)
-            implements Comparable<Timer> {
-        @Override
-        public int compareTo(Timer other) {
-            return atNanos != other.atNanos
-                    ? Long.compare(atNanos, other.atNanos)
-                    : Long.compare(order, other.order);
-        }
-
-        /// Whether the replica has set another time since.
-        boolean isCancelled() {
-            return replica.timerAt() != atNanos;
-        }
-    }
 
     private record PageRequest(
             HostedReplica hosted, Incarnation sender, PartitionSyncRequest request) {}
@@ -48,24 +31,16 @@ final class ReplicaScheduler {
 
     /// Sets the only timer of a replica.
     void wake(HostedReplica hosted, long atNanos) {
-        timers.add(new Timer(atNanos, timerOrder++, hosted));
+        timers.add(hosted, atNanos);
     }
 
     /// {@return the time of the next timer; the largest number if there is none}
     long nextTimerNanos() {
-        while (!timers.isEmpty() && timers.peek().isCancelled()) {
-            timers.remove();
-        }
-        return timers.isEmpty() ? Long.MAX_VALUE : timers.peek().atNanos();
+        return timers.nextNanos();
     }
 
     void runTimers() {
-        while (!timers.isEmpty() && timers.peek().atNanos() <= now) {
-            Timer timer = timers.remove();
-            if (!timer.isCancelled()) {
-                timer.replica().onTimer();
-            }
-        }
+        timers.runDue(now, HostedReplica::onTimer);
     }
 
     void touch(HostedReplica hosted) {
