@@ -86,11 +86,7 @@ final class BatchErasure implements SegmentErasure {
         // No recovery may take the truncations and repairs that the copy relies on for a torn
         // write.
         folder.raiseProvenEnd(syncedEnd.getAsLong());
-        finished.replace(
-                segment,
-                request.erasingLogs().isEmpty()
-                        ? FileStorage.COMPACTED_FORMAT_VERSION
-                        : FileStorage.ERASED_FORMAT_VERSION);
+        finished.replace(segment);
     }
 
     @Override

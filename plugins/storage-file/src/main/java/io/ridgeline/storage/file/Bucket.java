@@ -2,9 +2,7 @@ package io.ridgeline.storage.file;
 
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
-import io.ridgeline.spi.event.Erasure;
 import io.ridgeline.spi.storage.Entry;
-import io.ridgeline.spi.storage.EntryKind;
 import io.ridgeline.spi.storage.LogBucket;
 import io.ridgeline.spi.storage.PartitionLog;
 import io.ridgeline.spi.storage.StorageException;
@@ -81,7 +79,7 @@ final class Bucket implements LogBucket {
     private @Nullable ImageSource imageSource;
 
     private int nextLogId = 1;
-    private int formatVersion = FileStorage.FORMAT_VERSION;
+    private boolean isFormatRaised;
     private @Nullable String failure;
     private volatile boolean closed;
 
@@ -231,36 +229,22 @@ final class Bucket implements LogBucket {
     ///
     /// @return the location of the record
     long putClientEntry(Log log, Entry entry) {
-        int needed = formatVersionOf(entry);
-        if (needed > formatVersion) {
+        if (!isFormatRaised) {
             try {
                 // The new version needs a new file.
                 reserve.makeRoom(0, folder.path());
-                FileStorage.raiseFormat(folder.disk(), needed);
+                FileStorage.raiseFormat(folder.disk());
             } catch (Disk.FullException e) {
                 throw FileStorage.failed("cannot raise the format version", e);
             } catch (IOException e) {
                 throw fail(e);
             }
-            formatVersion = needed;
+            isFormatRaised = true;
         }
         long location = put(log, entry.encoded(), false, true);
         deletions.add(log, entry);
         ages.add(entry, location);
         return location;
-    }
-
-    private static int formatVersionOf(Entry entry) {
-        if (entry.isErased()
-                || (entry.kind() == EntryKind.TRIM && Erasure.isIn(entry.transaction()))) {
-            return FileStorage.ERASED_FORMAT_VERSION;
-        }
-        if (entry.hasEvents() && entry.transaction().commitTime() != 0) {
-            return FileStorage.TIMED_FORMAT_VERSION;
-        }
-        return entry.kind() == EntryKind.TRIM || entry.kind() == EntryKind.LOCKS || entry.isPurged()
-                ? FileStorage.TRIMMED_FORMAT_VERSION
-                : FileStorage.FORMAT_VERSION;
     }
 
     /// Adds a record to the log. It may use the disk reserve.
@@ -666,7 +650,7 @@ final class Bucket implements LogBucket {
     /// @param segment the segment that is being read
     void flushIndex(long segment) throws IOException {
         // The log version is not known yet, and a merge cannot add locations to postings later.
-        if (FileStorage.hasFormat(folder.disk(), FileStorage.PACKED_FORMAT_VERSION)) {
+        if (FileStorage.hasCurrentFormat(folder.disk())) {
             compactor.allowDenseRows();
         }
         compactor.flush(segment);

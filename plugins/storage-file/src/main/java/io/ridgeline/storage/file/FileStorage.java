@@ -36,24 +36,11 @@ public final class FileStorage implements EventStorage {
     ///
     /// A new index file does not raise it. If a run lacks a file, the next start rebuilds the index
     /// from the log; older versions ignore or delete files that they do not know.
-    static final int FORMAT_VERSION = 2;
+    static final int FORMAT_VERSION = 7;
 
-    /// The version from the first compacted segment on. Until then, older releases can read the
-    /// data.
-    static final int COMPACTED_FORMAT_VERSION = 3;
-
-    /// The version from the first trim or purged entry on, which a log has only once its upgrade is
-    /// finished.
-    static final int TRIMMED_FORMAT_VERSION = 4;
-
-    /// The version from the first transaction with a commit time on, likewise.
-    static final int TIMED_FORMAT_VERSION = 5;
-
-    /// The version from the first erasure or erased entry on.
-    static final int ERASED_FORMAT_VERSION = 6;
-
-    /// The version from the first packed segment on.
-    static final int PACKED_FORMAT_VERSION = 7;
+    /// The oldest version that is read. Data keeps its version until entries are added or a segment
+    /// is rewritten, so that its release can still read it after a refused start.
+    private static final int OLDEST_FORMAT_VERSION = 2;
 
     /// The lowest log version that only releases with packed segments have.
     static final int PACKED_LOG_VERSION = 7;
@@ -178,11 +165,11 @@ public final class FileStorage implements EventStorage {
             }
             return;
         }
-        if (format.getInt(0) < FORMAT_VERSION || format.getInt(0) > PACKED_FORMAT_VERSION) {
+        if (format.getInt(0) < OLDEST_FORMAT_VERSION || format.getInt(0) > FORMAT_VERSION) {
             throw new StorageException(
                     Kind.UNKNOWN_VERSION,
                     "the data has format version %d, but this version of Ridgeline reads only %d to %d"
-                            .formatted(format.getInt(0), FORMAT_VERSION, PACKED_FORMAT_VERSION));
+                            .formatted(format.getInt(0), OLDEST_FORMAT_VERSION, FORMAT_VERSION));
         }
     }
 
@@ -193,7 +180,7 @@ public final class FileStorage implements EventStorage {
 
     /// The lost version is unknown, so the highest one keeps older releases from misreading data.
     private static void restoreFormat(Disk disk) throws IOException {
-        raiseFormat(disk, PACKED_FORMAT_VERSION);
+        raiseFormat(disk);
     }
 
     /// {@return the names of the values of which a copy exists} Other files are not the storage's.
@@ -208,9 +195,9 @@ public final class FileStorage implements EventStorage {
                 .toList();
     }
 
-    /// {@return whether the data has a format version, or a higher one}
-    static boolean hasFormat(Disk disk, int versionMin) throws IOException {
-        return formatVersion(disk) >= versionMin;
+    /// {@return whether the data has the current format version}
+    static boolean hasCurrentFormat(Disk disk) throws IOException {
+        return formatVersion(disk) >= FORMAT_VERSION;
     }
 
     /// {@return the format version of the data; 0 if it cannot be read}
@@ -221,9 +208,9 @@ public final class FileStorage implements EventStorage {
 
     /// Raises the format version, since older releases would take the new data for damage.
     /// Synchronized because all buckets share the file.
-    static synchronized void raiseFormat(Disk disk, int versionMin) throws IOException {
-        ByteBuffer version = ByteBuffer.allocate(4).putInt(0, versionMin);
-        if (hasFormat(disk, versionMin)) {
+    static synchronized void raiseFormat(Disk disk) throws IOException {
+        ByteBuffer version = ByteBuffer.allocate(4).putInt(0, FORMAT_VERSION);
+        if (hasCurrentFormat(disk)) {
             // An earlier attempt may have failed at this point.
             disk.syncFolder("");
         } else {

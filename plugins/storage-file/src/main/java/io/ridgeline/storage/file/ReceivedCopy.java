@@ -72,7 +72,7 @@ final class ReceivedCopy implements IncomingCopy {
     @Override
     public synchronized void begin(NodeId from, ByteBuffer encoded) {
         checkOpen();
-        BucketImage next = BucketImage.decode(encoded, FileStorage.PACKED_FORMAT_VERSION);
+        BucketImage next = BucketImage.decode(encoded, FileStorage.FORMAT_VERSION);
         image = null;
         check = null;
         try {
@@ -81,7 +81,7 @@ final class ReceivedCopy implements IncomingCopy {
                         disk, folder, MARKER, StandardCharsets.UTF_8.encode(from.name()));
                 source = from;
             }
-            FileStorage.raiseFormat(disk, next.formatVersion());
+            FileStorage.raiseFormat(disk);
             download.begin(next);
             UnusedFiles.deleteAllBut(disk, folder, ImageDownload.namesOf(next));
             long needed = download.spaceFor(next) + (long) SPARE_SEGMENTS * segmentBytes;

@@ -185,8 +185,7 @@ final class ReplaceableBucket implements LogBucket, BucketCopier {
     private ByteBuffer describe(ImageSource source, ImageSource.Moment moment) {
         try {
             int format = FileStorage.formatVersion(disk);
-            return source.describe(
-                    moment, format == 0 ? FileStorage.PACKED_FORMAT_VERSION : format);
+            return source.describe(moment, format == 0 ? FileStorage.FORMAT_VERSION : format);
         } catch (IOException e) {
             throw FileStorage.failed("cannot list the files", e);
         }

@@ -57,7 +57,7 @@ final class SegmentCompaction implements SegmentRewrite {
         if (!copy.isInSecondPass()) {
             return beginCopy(eraser.erasedBytes(), eraser.purgedBytes());
         }
-        copy.finish().replace(segment, FileStorage.COMPACTED_FORMAT_VERSION);
+        copy.finish().replace(segment);
         return end(0);
     }
 

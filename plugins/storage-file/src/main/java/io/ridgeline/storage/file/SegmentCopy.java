@@ -27,10 +27,8 @@ final class SegmentCopy implements AutoCloseable {
     }
 
     /// Puts the file, which must be synced, in the place of a segment.
-    ///
-    /// @param formatVersion the version that a release needs to read it
-    void replace(Manifest.Segment segment, int formatVersion) throws IOException {
-        FileStorage.raiseFormat(folder.disk(), formatVersion);
+    void replace(Manifest.Segment segment) throws IOException {
+        FileStorage.raiseFormat(folder.disk());
         keepAge(segment);
         segments.replace(segment, folder.path(NAME));
         folder.disk().syncFolder(folder.path());

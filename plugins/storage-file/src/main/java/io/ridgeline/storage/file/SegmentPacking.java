@@ -85,7 +85,7 @@ final class SegmentPacking implements SegmentRewrite {
         writer.finish(source.outline());
         // Without batches, the segment cannot be taken for the end of the log any more.
         folder.raiseProvenEnd(parts.syncedEnd().getAsLong());
-        copy.replace(segment, FileStorage.PACKED_FORMAT_VERSION);
+        copy.replace(segment);
         parts.trimmed().measured(segment.number(), 0);
         return false;
     }

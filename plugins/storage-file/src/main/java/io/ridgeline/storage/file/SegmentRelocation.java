@@ -43,7 +43,7 @@ final class SegmentRelocation implements AutoCloseable {
         if (count == STEP_BYTES) {
             return true;
         }
-        copy.replace(segment, FileStorage.PACKED_FORMAT_VERSION);
+        copy.replace(segment);
         return false;
     }
 

@@ -40,7 +40,7 @@ public record StorageOptions(
                     new ConfigKey(
                             "pack-after",
                             "7d",
-                            "Age at which a full log file is compressed, once the upgrade is finished; off to compress none."));
+                            "Age at which a full log file is compressed; off to compress none."));
 
     static final int SEGMENT_BYTES_MIN = 64 << 10;
     static final int SEGMENT_BYTES_MAX = 1 << 30;

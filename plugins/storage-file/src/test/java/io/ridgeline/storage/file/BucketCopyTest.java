@@ -258,7 +258,7 @@ class BucketCopyTest {
     @Test
     void theFilesOfALaterReleaseAreRefused() {
         ByteBuffer image = copier().image().orElseThrow().get();
-        image.putInt(image.position() + 1, FileStorage.PACKED_FORMAT_VERSION + 1);
+        image.putInt(image.position() + 1, FileStorage.FORMAT_VERSION + 1);
         assertRefused(
                 Kind.UNKNOWN_VERSION,
                 "later release",

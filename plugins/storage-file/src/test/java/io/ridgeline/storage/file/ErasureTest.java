@@ -31,7 +31,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -247,10 +246,6 @@ class ErasureTest {
             ChecksummedFile.replace(
                     disk, "bucket-0", Maintenance.REBUILD_INDEX, ByteBuffer.allocate(0));
             restart();
-        }
-
-        int formatVersion() throws IOException {
-            return Objects.requireNonNull(ChecksummedFile.read(disk, FileStorage.FORMAT)).getInt();
         }
     }
 
@@ -578,7 +573,7 @@ class ErasureTest {
         store.assertNoTrace();
         assertThat(store.problems()).isEmpty();
         assertThat(store.bucket.eraseRemoved()).isTrue();
-        assertThat(store.formatVersion()).isEqualTo(3);
+
         store.assertEntries();
     }
 
@@ -658,12 +653,6 @@ class ErasureTest {
         store.finish();
         assertThat(store.isDone()).isTrue();
         assertThat(store.segments()).isEqualTo(before);
-    }
-
-    @Test
-    void anErasedEntryRaisesTheFormatVersion() throws IOException {
-        store.log().append(ErasedEntries.emptied(store.next(P, SECRET)).orElseThrow());
-        assertThat(store.formatVersion()).isEqualTo(6);
     }
 
     @Test

@@ -26,7 +26,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -99,10 +98,6 @@ class PackingTest {
         return segments().getFirst();
     }
 
-    private int formatVersion() throws IOException {
-        return Objects.requireNonNull(ChecksummedFile.read(disk, FileStorage.FORMAT)).getInt();
-    }
-
     private List<String> problems() {
         disk.restart();
         List<String> problems = FileStorage.verify(disk).problems();
@@ -155,10 +150,9 @@ class PackingTest {
         bucket.allowFormatsOf(6);
         pass(AGE);
         assertThat(disk.length(first())).isEqualTo(SEGMENT_BYTES);
-        assertThat(formatVersion()).isEqualTo(2);
 
         pack();
-        assertThat(formatVersion()).isEqualTo(7);
+        assertThat(disk.length(first())).isLessThan(SEGMENT_BYTES);
     }
 
     @Test

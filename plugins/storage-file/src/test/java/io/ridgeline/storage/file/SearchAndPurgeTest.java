@@ -17,7 +17,6 @@ import io.ridgeline.spi.storage.StorageException;
 import io.ridgeline.spi.tck.SearchResult;
 import io.ridgeline.spi.tck.SelectionResult;
 import io.ridgeline.spi.tck.TestEntries;
-import io.ridgeline.storage.file.disk.ChecksummedFile;
 import io.ridgeline.storage.file.disk.Disk;
 import io.ridgeline.storage.file.disk.SimulatedDisk;
 import io.ridgeline.storage.file.disk.SimulatedDisk.Fault;
@@ -28,7 +27,6 @@ import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
@@ -171,23 +169,15 @@ class SearchAndPurgeTest {
                             1 << 20)
                     .sequences();
         }
-
-        int formatVersion() throws IOException {
-            return Objects.requireNonNull(ChecksummedFile.read(disk, FileStorage.FORMAT)).getInt();
-        }
     }
 
     @Test
-    void anIndexOfThePreviousReleaseIsRebuiltAndOnlyATrimRaisesTheFormat() throws IOException {
+    void anIndexOfThePreviousReleaseIsRebuilt() throws IOException {
         Node node = new Node().filled();
         assertThat(node.files(".terms")).isNotEmpty();
         node.deleteFiles(".terms", ".filters", ".names");
         node.verifyAndRestart();
         assertThat(node.matches(TAG)).hasSize(120);
-        assertThat(node.formatVersion()).isEqualTo(2);
-        node.trim(100);
-        node.settle();
-        assertThat(node.formatVersion()).isEqualTo(4);
     }
 
     @Test
@@ -197,7 +187,6 @@ class SearchAndPurgeTest {
         node.verifyAndRestart();
         assertThat(node.selected()).hasSize(120);
         assertThat(node.streams()).containsExactly(STREAM);
-        assertThat(node.formatVersion()).isEqualTo(2);
     }
 
     @ParameterizedTest

@@ -11,6 +11,7 @@ import io.ridgeline.spi.tck.TestEntries;
 import io.ridgeline.storage.file.disk.ChecksummedFile;
 import io.ridgeline.storage.file.disk.SimulatedDisk;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -75,13 +76,23 @@ class SegmentCompactorTest {
         return Objects.requireNonNull(ChecksummedFile.read(disk, FileStorage.FORMAT)).getInt();
     }
 
-    @Test
-    void theFormatVersionRisesOnlyWithACompactedSegment() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anOldFormatVersionRisesOnlyWithAnAppendOrACompactedSegment(boolean appends)
+            throws IOException {
+        ChecksummedFile.replace(disk, "", FileStorage.FORMAT, ByteBuffer.allocate(4).putInt(0, 2));
+        bucket = start();
         bucket.open(new PartitionId(2)).format();
         settle();
         assertThat(formatVersion()).isEqualTo(2);
-        compact();
-        assertThat(formatVersion()).isEqualTo(3);
+
+        if (appends) {
+            TestEntries.append(bucket.open(KEPT), KEPT, 1, "s", 1);
+        } else {
+            compact();
+        }
+
+        assertThat(formatVersion()).isEqualTo(FileStorage.FORMAT_VERSION);
     }
 
     @ParameterizedTest
