@@ -5,7 +5,6 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.ServiceLoader;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -55,7 +54,6 @@ final class ConfigurationPage {
     private final SortedMap<String, String> defaults;
     private final SortedMap<String, String> descriptions = new TreeMap<>();
     private final SortedMap<String, String> pluginPrefixes = new TreeMap<>();
-    private final SortedMap<String, String> retired = new TreeMap<>();
 
     /// @param defaults the keys that a node lists, with their defaults
     ConfigurationPage(Checkout checkout, SortedMap<String, String> defaults)
@@ -70,9 +68,6 @@ final class ConfigurationPage {
                         new URL[] {checkout.serverJar().toUri().toURL()},
                         ClassLoader.getPlatformClassLoader())) {
             addPlugins(server);
-            Class<?> retiredKeys = server.loadClass(RUNTIME + "config.RetiredKeys");
-            ((Map<?, ?>) retiredKeys.getMethod("replacements").invoke(null))
-                    .forEach((key, text) -> retired.put(key.toString(), text.toString()));
         }
     }
 
@@ -115,9 +110,6 @@ final class ConfigurationPage {
                         .append(group.equals("ridgeline") ? "Node and cluster" : "`" + group + "`")
                         .append("\n\n| key | default | meaning |\n| --- | --- | --- |\n")
                         .append(rows));
-        page.append("\n## Retired keys\n\nA node ignores these keys, and logs a warning.\n\n")
-                .append("| key | replacement |\n| --- | --- |\n");
-        retired.forEach((key, text) -> page.append(Markdown.row("`" + key + "`", text)));
         return page.toString();
     }
 

@@ -50,7 +50,6 @@ import io.ridgeline.engine.settings.Limits;
 import io.ridgeline.engine.settings.Timings;
 import io.ridgeline.engine.state.Role;
 import io.ridgeline.spi.Incarnation;
-import io.ridgeline.spi.ProtocolVersions;
 import io.ridgeline.spi.event.Ordinals;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
@@ -814,19 +813,13 @@ class PartitionReplicaTest {
         private final AppendCondition whole =
                 new StreamCondition(new StreamKey("key", "s"), new Expectation.NotTrimmed(0));
 
-        private List<AppendCondition> forwardedTo(int version) {
+        private List<AppendCondition> forwarded() {
             DigestEntry claim =
                     new DigestEntry(P, 0, EPOCH, Phase.COORDINATING, at(3, EPOCH), at(3, EPOCH));
             replica.receive(
                     A,
                     new Heartbeat(
-                            1_000,
-                            B.startedAt(),
-                            0,
-                            new ProtocolVersions(1, version),
-                            0,
-                            true,
-                            List.of(claim)));
+                            1_000, B.startedAt(), 0, Protocol.VERSIONS, 0, true, List.of(claim)));
             replica.turn();
             return sentFor(SingleNode.one(77, "s"), List.of(exact, whole))
                     .map(RecordingPorts.Sent::message)
@@ -837,12 +830,7 @@ class PartitionReplicaTest {
 
         @Test
         void isForwarded() {
-            assertThat(forwardedTo(Protocol.SAFE_DELETION)).containsExactly(exact, whole);
-        }
-
-        @Test
-        void isLeftOutForAnOlderCoordinator() {
-            assertThat(forwardedTo(Protocol.SAFE_DELETION - 1)).containsExactly(exact);
+            assertThat(forwarded()).containsExactly(exact, whole);
         }
     }
 

@@ -104,7 +104,7 @@ final class ReplicaHarness {
                                 new Member(B.node(), diskB),
                                 new Member(C.node(), DISK_C)),
                         new Quorum(3, 2, 2),
-                        1);
+                        Protocol.VERSIONS.max());
         return Entry.of(P, at(1, epoch), EntryKind.CONFIGURATION, three.encode());
     }
 

@@ -116,7 +116,7 @@ public final class BackupCommand {
             }
             if (!result.silentNodes().isEmpty()) {
                 printLine(
-                        "It has all events, but no time marks from %s; see 'ridgeline status'."
+                        "It has all events, although %s did not answer; see 'ridgeline status'."
                                 .formatted(String.join(", ", result.silentNodes())));
             }
         }

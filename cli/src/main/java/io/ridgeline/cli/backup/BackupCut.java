@@ -14,15 +14,11 @@ import java.util.function.IntFunction;
 final class BackupCut {
     private BackupCut() {}
 
-    /// {@return the ends of all partitions} Once all logs have commit times, they are those of one
-    /// time, so that no event is saved without its causes.
+    /// {@return the ends of all partitions} They are those of one time, so that no event is saved
+    /// without its causes.
     static SortedMap<Integer, BackupPoint> of(RidgelineClient client) {
         while (true) {
             SortedMap<Integer, BackupPoint> ends = presentEnds(client);
-            if (ends.values().stream()
-                    .anyMatch(each -> !each.hasEndSequence() && each.getClock() == 0)) {
-                return ends;
-            }
             long time = ends.values().stream().mapToLong(BackupPoint::getClock).max().orElseThrow();
             SortedMap<Integer, BackupPoint> cut =
                     points(

@@ -42,6 +42,7 @@ import org.jspecify.annotations.Nullable;
 /// A trim after the cut lets the nodes purge events before it, perhaps before they are copied. The
 /// writer then takes a later cut, which includes that trim, and copies the events up to it.
 public final class BackupWriter {
+    private static final FileCodec.Format FORMAT = FileCodec.Format.COMPRESSED;
     private static final int FILE_BYTES = 4 << 20;
     private static final int LARGE_FILE_BYTES = 6 << 20;
 
@@ -59,7 +60,6 @@ public final class BackupWriter {
     private final @Nullable Backup previous;
     private final int number;
     private final boolean isFull;
-    private final FileCodec.Format format;
     private final WorkCounter progress;
     private final FileWorkers workers;
     private final MissingTrims missingTrims = new MissingTrims();
@@ -69,7 +69,8 @@ public final class BackupWriter {
 
     /// A new backup.
     ///
-    /// @param silentNodes the nodes whose time marks it lacks
+    /// @param silentNodes the nodes that were not asked for old time marks, since they did not
+    ///   answer
     /// @param notifiedNodes the nodes that know of it
     /// @param usersProblem the reason why it lacks the users; empty if it has them
     /// @param mayLackEvents whether it has copied purged events without their trims
@@ -102,11 +103,6 @@ public final class BackupWriter {
                 .forEach(folder::requireSameKey);
         users = client.users();
         points = BackupCut.of(client);
-        // Until the upgrade is finished, the previous release must be able to restore the backup.
-        format =
-                points.values().stream().anyMatch(point -> point.getClock() != 0)
-                        ? FileCodec.Format.COMPRESSED
-                        : FileCodec.Format.FIRST;
     }
 
     /// Creates a backup, and returns once it is durable.
@@ -146,7 +142,7 @@ public final class BackupWriter {
     }
 
     private long lateEnd(BackupPoint point) {
-        return point.getClock() == 0 || point.hasEndSequence()
+        return point.hasEndSequence()
                 ? -1
                 : cluster.pointAfterTransactions(point.getPartition()).getLastSequence();
     }
@@ -173,7 +169,7 @@ public final class BackupWriter {
                                             BackupFolder.path(
                                                     number, manifest.getMarksCount() + ".marks"),
                                             page,
-                                            format));
+                                            FORMAT));
                             // A clock that was far ahead must not hide later marks.
                             long lastMillis = page.getMarksList().getLast().getTimeMillis();
                             manifest.putLastMarkMillis(
@@ -186,7 +182,7 @@ public final class BackupWriter {
             // Saving the events needs fewer rights.
             usersProblem = String.valueOf(e.getMessage());
         }
-        Backup backup = folder.commit(number, manifest.build(), format);
+        Backup backup = folder.commit(number, manifest.build(), FORMAT);
         return new Result(
                 backup,
                 silent,
@@ -307,7 +303,7 @@ public final class BackupWriter {
         }
         writes.forEach(write -> files.add(write.get()));
         if (hasOlderFiles) {
-            applyErasures(folder, point.getPartition(), files, format);
+            applyErasures(folder, point.getPartition(), files, FORMAT);
         }
         return PartitionIncrement.newBuilder()
                 .setPoint(point)
@@ -329,7 +325,7 @@ public final class BackupWriter {
                                 BackupFolder.path(
                                         number, "p" + point.getPartition() + "-" + next + ".parts"),
                                 TransactionPage.newBuilder().addAllTransactions(parts).build(),
-                                format));
+                                FORMAT));
             }
             next = page.getLast().getLastSequence() + 1;
         }
@@ -494,7 +490,7 @@ public final class BackupWriter {
     private EventFile save(String path, Download download) {
         missingTrims.note(download.summary());
         return describe(
-                folder.write(path, ByteString.copyFrom(download.pages()).toByteArray(), format),
+                folder.write(path, ByteString.copyFrom(download.pages()).toByteArray(), FORMAT),
                 download.summary());
     }
 

@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -242,7 +243,7 @@ public final class RestorePlan {
                                         "the newest backup is from %s, before %s; omit --to-time to restore all of it, or create another backup"
                                                 .formatted(chain.newest().time(), time)));
         Backup oldest = chain.backups().getFirst();
-        // The marks that would reveal a recovery are gone.
+        // The backups that would reveal a recovery are gone.
         if (chain.isPruned() && time.isBefore(oldest.time()) && !approximate) {
             throw new BackupException(
                     Code.TIME_MARKS_MISSING,
@@ -268,13 +269,9 @@ public final class RestorePlan {
                 }
             }
         }
-        List<Integer> cut = partitions(ends, PointInTime::isCutByRecovery);
-        if (!cut.isEmpty() && !approximate) {
-            throw new BackupException(
-                    Code.BACKUP_MISMATCH,
-                    "a recovery after %s has given up events of the partitions %s; restore a backup before number %d with --backup to get those that it has saved, or add --approximate to do without them"
-                            .formatted(time, cut, backup.number()));
-        }
+        Set<Integer> cut = new TreeSet<>(partitions(ends, PointInTime::isCutByRecovery));
+        boolean hasTimedEvents = false;
+        Map<Integer, Long> untimedEnds = new TreeMap<>();
         SortedMap<Integer, Long> marked = new TreeMap<>();
         for (BackupPoint point : backup.points()) {
             int partition = point.getPartition();
@@ -285,15 +282,31 @@ public final class RestorePlan {
                                     file -> chain.copies().read(point, file),
                                     chain.files(backup, partition),
                                     time);
+            marked.put(partition, end.lastSequence());
             if (end.isExact()) {
-                marked.put(partition, end.lastSequence());
+                hasTimedEvents |= end.lastSequence() >= 0;
                 ends.remove(partition);
             } else {
-                marked.put(
-                        partition,
-                        Math.min(
-                                end.lastSequence(),
-                                Objects.requireNonNull(ends.get(partition)).lastSequence()));
+                untimedEnds.put(partition, end.lastSequence());
+            }
+            if (mayHaveLost(point, end.lastSequence(), time)) {
+                cut.add(partition);
+            }
+        }
+        if (!cut.isEmpty() && !approximate) {
+            throw new BackupException(
+                    Code.BACKUP_MISMATCH,
+                    "a recovery after %s may have given up events of that time in the partitions %s; restore a backup before number %d with --backup to get those that it has saved, or add --approximate to do without them"
+                            .formatted(time, cut, backup.number()));
+        }
+        for (var untimed : untimedEnds.entrySet()) {
+            PointInTime marks = Objects.requireNonNull(ends.get(untimed.getKey()));
+            // Events without commit times precede all others.
+            if (marks.lastSequence() >= untimed.getValue()
+                    || (hasTimedEvents && !marks.isPrecise())) {
+                ends.remove(untimed.getKey());
+            } else {
+                marked.put(untimed.getKey(), marks.lastSequence());
             }
         }
         RestorePlan plan = new RestorePlan(chain, backup, marked);
@@ -312,6 +325,16 @@ public final class RestorePlan {
                             .formatted(imprecise, time));
         }
         return plan;
+    }
+
+    /// Commit times rise, so a later event that a recovery has kept rules a loss out.
+    ///
+    /// @param lastSequence the end of the partition at the time
+    private static boolean mayHaveLost(BackupPoint point, long lastSequence, Instant time) {
+        return point.getLossesList().stream()
+                .anyMatch(loss ->
+                        loss.getTimeMillis() > time.toEpochMilli()
+                                && loss.getLastSequence() <= lastSequence);
     }
 
     private static void addMarks(BackupChain chain, Backup backup, Map<Integer, PointInTime> ends) {

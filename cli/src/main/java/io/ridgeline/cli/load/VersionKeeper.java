@@ -6,11 +6,9 @@ import io.ridgeline.admin.input.RepeatedLineCounter;
 import io.ridgeline.api.forms.ReservedNames;
 import io.ridgeline.client.AccessDeniedException;
 import io.ridgeline.client.Append;
-import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.EventData;
 import io.ridgeline.client.Expect;
 import io.ridgeline.client.InvalidRequestException;
-import io.ridgeline.client.RefusedException;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.StreamRange;
 import io.ridgeline.client.VersionConflictException;
@@ -219,10 +217,6 @@ final class VersionKeeper implements AutoCloseable {
             }
         } catch (AccessDeniedException | InvalidRequestException | VersionConflictException e) {
             throw refusal(first, "keeping that needs a trim, which has failed: " + e.getMessage());
-        } catch (RefusedException e) {
-            throw e.code() == ErrorCode.UPGRADE_REQUIRED
-                    ? refusal(first, "keeping that needs a trim: " + e.getMessage())
-                    : e;
         }
     }
 

@@ -249,6 +249,89 @@ class RestorePlanTest {
         assertThat(RestorePlan.of(chain, chain.get(1)).events()).isEqualTo(40);
     }
 
+    @Test
+    void aLaterRecoveryIsRefusedUnlessItHasKeptAnEventAfterTheTime(@TempDir Path other)
+            throws IOException {
+        BackupPoint.Builder point = timedPoint(0, 2).setHistory(16);
+        point.addLossesBuilder().setLastSequence(1).setTimeMillis(secondsLater(25).toEpochMilli());
+        BackupChain chain =
+                chainOf(other, point, List.of(paidAt(0, 10), paidAt(1, 20), paidAt(2, 30)));
+
+        assertThat(RestorePlan.toTime(chain, secondsLater(15), false).events()).isEqualTo(1);
+        assertFails(Code.BACKUP_MISMATCH, () -> RestorePlan.toTime(chain, secondsLater(22), false));
+        assertThat(RestorePlan.toTime(chain, secondsLater(22), true).events()).isEqualTo(2);
+        assertThat(RestorePlan.toTime(chain, secondsLater(27), false).events()).isEqualTo(2);
+    }
+
+    @Test
+    void eventsWithoutCommitTimesOrMarksPrecedeTheFirstCommitTime(@TempDir Path other)
+            throws IOException {
+        BackupFolder converted = new BackupFolder(other);
+        converted.commit(
+                1,
+                BackupManifest.newBuilder()
+                        .addPartitions(
+                                increment(converted, timedPoint(0, 0), List.of(event("Paid", 0))))
+                        .addPartitions(
+                                increment(converted, timedPoint(1, 0), List.of(paidAt(0, 10))))
+                        .build(),
+                FileCodec.Format.COMPRESSED);
+        BackupChain chain = new BackupChain(converted);
+
+        assertThat(RestorePlan.toTime(chain, secondsLater(15), false).events()).isEqualTo(2);
+        assertFails(Code.BACKUP_NOT_FOUND, () -> RestorePlan.toTime(chain, secondsLater(5), false));
+    }
+
+    private static Instant secondsLater(int seconds) {
+        return Instant.parse("2026-03-01T18:00:00Z").plusSeconds(seconds);
+    }
+
+    private static Transaction paidAt(int sequence, int seconds) {
+        return event("Paid", sequence)
+                .committedAt(Ordinals.atMicros(secondsLater(seconds).toEpochMilli() * 1_000));
+    }
+
+    private static BackupPoint.Builder timedPoint(int partition, int lastSequence) {
+        return BackupPoint.newBuilder()
+                .setCluster(CLUSTER)
+                .setPartition(partition)
+                .setLastSequence(lastSequence)
+                .setClock(Long.MAX_VALUE)
+                .setTimeMillis(secondsLater(60).toEpochMilli());
+    }
+
+    private static BackupChain chainOf(
+            Path root, BackupPoint.Builder point, List<Transaction> transactions)
+            throws IOException {
+        BackupFolder timed = new BackupFolder(root);
+        timed.commit(
+                1,
+                BackupManifest.newBuilder()
+                        .addPartitions(increment(timed, point, transactions))
+                        .build(),
+                FileCodec.Format.COMPRESSED);
+        return new BackupChain(timed);
+    }
+
+    private static PartitionIncrement increment(
+            BackupFolder into, BackupPoint.Builder point, List<Transaction> transactions) {
+        TransactionPage.Builder page = TransactionPage.newBuilder();
+        for (Transaction each : transactions) {
+            page.addTransactionsBuilder()
+                    .setFirstSequence(each.firstSequence())
+                    .setLastSequence(each.lastSequence())
+                    .setPayload(ByteString.copyFrom(each.payload().duplicate()));
+        }
+        String path = BackupFolder.path(1, point.getPartition() + ".events");
+        return PartitionIncrement.newBuilder()
+                .setPoint(point)
+                .addFiles(
+                        BackupWriter.describe(
+                                into.write(path, page.build(), FileCodec.Format.COMPRESSED),
+                                page.build()))
+                .build();
+    }
+
     private long eventsAt(long second, boolean approximate) {
         return RestorePlan.toTime(
                         new BackupChain(folder), Instant.ofEpochSecond(second), approximate)

@@ -1,6 +1,5 @@
 package io.ridgeline.engine.admin;
 
-import io.ridgeline.engine.Protocol;
 import io.ridgeline.engine.command.AdminCommand.BeginRestore;
 import io.ridgeline.engine.command.CommandResult;
 import io.ridgeline.engine.command.CommandResult.Refused.Kind;
@@ -31,9 +30,6 @@ record BeginRestoreHandler(ReplicaLog log, ConfigurationChanges changes) {
                     command,
                     Kind.WRONG_STATE,
                     "has been used; check that the command is connected to a new, empty cluster, and keep clients away from it. To repeat a restore, name the same backup, time or position");
-        } else if (latest.logVersion() < Protocol.RESTORES) {
-            return Steps.refuse(
-                    command, Kind.OLD_LOG_VERSION, "has an old log version; finish the upgrade");
         } else if (command.dryRun()) {
             return Steps.DONE;
         }

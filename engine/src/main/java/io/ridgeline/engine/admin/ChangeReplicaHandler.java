@@ -1,6 +1,5 @@
 package io.ridgeline.engine.admin;
 
-import io.ridgeline.engine.Protocol;
 import io.ridgeline.engine.command.AdminCommand.ChangeReplica;
 import io.ridgeline.engine.command.AdminCommand.ChangeReplica.Action;
 import io.ridgeline.engine.command.CommandResult;
@@ -69,11 +68,6 @@ record ChangeReplicaHandler(
         UUID named = latest.storageId(node);
         if (!changes.isAllowed()) {
             return Refused.BUSY;
-        } else if (latest.logVersion() < Protocol.MEMBERSHIP_CHANGES) {
-            return new Refused(
-                    Kind.OLD_LOG_VERSION,
-                    "the log uses version %d, and this needs version %d: finish the upgrade"
-                            .formatted(latest.logVersion(), Protocol.MEMBERSHIP_CHANGES));
         } else if (named == null && known == null) {
             return new Refused(
                     Kind.INVALID,

@@ -1,6 +1,5 @@
 package io.ridgeline.engine.admin;
 
-import io.ridgeline.engine.Protocol;
 import io.ridgeline.engine.command.AdminCommand;
 import io.ridgeline.engine.command.AdminCommand.RestoreTransactions;
 import io.ridgeline.engine.command.CommandResult;
@@ -10,13 +9,10 @@ import io.ridgeline.engine.context.ReplicaContext;
 import io.ridgeline.engine.coordinator.Restore;
 import io.ridgeline.engine.log.IdCheck;
 import io.ridgeline.engine.log.ReplicaLog;
-import io.ridgeline.engine.request.TimerStreams;
 import io.ridgeline.engine.state.Origin;
-import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.StorageException;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Appends a page of a [Restore], without the transactions that the log has already (B2).
@@ -73,25 +69,6 @@ record RestoreTransactionsHandler(ReplicaLog log, ReplicaContext context, Restor
                     Kind.INVALID,
                     "its transaction has %d bytes; raise ridgeline.limits.transaction-bytes, and repeat the restore"
                             .formatted(transaction.lengthBytes()));
-        } else if (log.memberships().confirmed().logVersion() < Protocol.TRIMS
-                && (transaction.isTrim() || hasAny(transaction, Events::isPurged))) {
-            return new Refused(
-                    Kind.OLD_LOG_VERSION,
-                    "the log version does not allow trims; finish the upgrade, and repeat the restore");
-        } else if (transaction.commitTime() != 0 && !log.times().areAssigned()) {
-            return new Refused(
-                    Kind.OLD_LOG_VERSION,
-                    "the log version does not allow commit times; finish the upgrade, and repeat the restore");
-        } else if (log.memberships().confirmed().logVersion() < Protocol.ERASURES
-                && hasAny(transaction, Events::isErased)) {
-            return new Refused(
-                    Kind.OLD_LOG_VERSION,
-                    "the log version does not allow erased events; finish the upgrade, and repeat the restore");
-        } else if (log.memberships().confirmed().logVersion() < Protocol.TIMERS
-                && TimerStreams.isIn(transaction)) {
-            return new Refused(
-                    Kind.OLD_LOG_VERSION,
-                    "the log version does not allow timers; finish the upgrade, and repeat the restore");
         } else if (context.appendBytesFree() < transaction.lengthBytes() + Entry.HEADER_BYTES) {
             return new Refused(
                     Kind.DISK_FULL, "the disk is full; free some space, and repeat the restore");
@@ -101,16 +78,6 @@ record RestoreTransactionsHandler(ReplicaLog log, ReplicaContext context, Restor
             return new Refused(Kind.INVALID, "a version is taken; verify the backup");
         }
         return null;
-    }
-
-    private static boolean hasAny(Transaction transaction, Predicate<Events> isWanted) {
-        Events event = transaction.events();
-        while (event.next()) {
-            if (isWanted.test(event)) {
-                return true;
-            }
-        }
-        return false;
     }
 
     /// Replies by itself, because it may throw.

@@ -1,6 +1,5 @@
 package io.ridgeline.engine.admin;
 
-import io.ridgeline.engine.Protocol;
 import io.ridgeline.engine.command.AdminCommand.SkipEvent;
 import io.ridgeline.engine.command.CommandResult;
 import io.ridgeline.engine.command.CommandResult.Refused;
@@ -26,11 +25,6 @@ record SkipEventHandler(ReplicaLog log, ConfigurationChanges changes) {
         long sequence = command.sequence();
         if (!changes.isAllowed()) {
             return Refused.BUSY;
-        } else if (latest.logVersion() < Protocol.SKIPPED_EVENTS) {
-            return new Refused(
-                    Kind.OLD_LOG_VERSION,
-                    "the log uses version %d, and skipped events need version %d: finish the upgrade"
-                            .formatted(latest.logVersion(), Protocol.SKIPPED_EVENTS));
         } else if (sequence < 0 || sequence > log.confirmedSequence()) {
             return new Refused(
                     Kind.INVALID,

@@ -33,8 +33,7 @@ public sealed interface CommandResult {
             INVALID,
             /// The partition or the replica is in a state that only an operator can change.
             WRONG_STATE,
-            /// The log version does not allow the command.
-            OLD_LOG_VERSION,
+
             /// The disk has no space for the command.
             DISK_FULL,
             /// The command was given up after its time limit.
@@ -45,7 +44,7 @@ public sealed interface CommandResult {
         public boolean isTransient() {
             return switch (kind) {
                 case BUSY, CATCHING_UP, REPLICAS_UNAVAILABLE -> true;
-                case INVALID, WRONG_STATE, OLD_LOG_VERSION, DISK_FULL, TIMED_OUT -> false;
+                case INVALID, WRONG_STATE, DISK_FULL, TIMED_OUT -> false;
             };
         }
     }

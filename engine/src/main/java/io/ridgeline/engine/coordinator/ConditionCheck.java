@@ -1,6 +1,5 @@
 package io.ridgeline.engine.coordinator;
 
-import io.ridgeline.engine.Protocol;
 import io.ridgeline.engine.context.ReplicaContext;
 import io.ridgeline.engine.log.ReplicaLog;
 import io.ridgeline.engine.query.HiddenEvents;
@@ -135,7 +134,7 @@ final class ConditionCheck {
                     : null;
         }
         if (condition.expect() instanceof Expectation.SkippedAtMost(long count)) {
-            return areSkipsCounted() && log.ancestry().skippedEvents(condition.stream()) > count
+            return log.ancestry().skippedEvents(condition.stream()) > count
                     ? versionConflict(condition)
                     : null;
         }
@@ -147,12 +146,6 @@ final class ConditionCheck {
                 ? null
                 : new AppendResult.VersionConflict(
                         context.partition(), condition.stream(), condition.expect(), last);
-    }
-
-    /// A writer that reads from an older node could never learn the right count (S4).
-    private boolean areSkipsCounted() {
-        return !log.memberships().isEmpty()
-                && log.memberships().latest().logVersion() >= Protocol.SKIP_COUNTS;
     }
 
     private AppendResult versionConflict(StreamCondition condition) {

@@ -42,6 +42,11 @@ public final class ConfigurationChanges {
 
     /// {@return whether a change that can wait for the confirmation of the epoch may be appended}
     public boolean isAllowed() {
+        return isIdle() && !log.replicas().isOutdated();
+    }
+
+    /// {@return whether the epoch and the last configuration are confirmed}
+    boolean isIdle() {
         return isEpochConfirmed && isLastConfirmed();
     }
 

@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 /// Lets the log use a newer version, once all members speak it and nobody needs to go back to an
 /// earlier release (V2).
 ///
-/// That is when the operator says so, or after a delay.
+/// That is when the operator says so, or after a delay. A log that is older than all supported
+/// versions is raised at once, since no node that needs its version can take part (V4).
 public final class LogVersionUpgrade {
     private final ReplicaLog log;
     private final ReplicaContext context;
@@ -54,6 +55,10 @@ public final class LogVersionUpgrade {
 
     /// Looks again, after nodes, the configuration or the time have changed.
     public void review() {
+        if (log.replicas().isOutdated()) {
+            raiseOutdated();
+            return;
+        }
         long delayNanos = context.timings().finishUpgradeNanos();
         if (delayNanos == Long.MAX_VALUE
                 || log.memberships().isEmpty()
@@ -68,9 +73,21 @@ public final class LogVersionUpgrade {
         if (context.now() < dueAt) {
             context.wakeBy(dueAt);
         } else if (changes.isAllowed()) {
-            changes.propose(
-                    log.memberships().latest().withLogVersion(newest()),
-                    new EngineEvent.LogVersionRaised(context.partition(), newest()));
+            propose(newest());
         }
+    }
+
+    private void raiseOutdated() {
+        if (changes.isIdle()) {
+            propose(context.settings().versions().min());
+        }
+        // The disk may be full.
+        context.wakeBy(context.now() + context.timings().heartbeatNanos());
+    }
+
+    private void propose(int version) {
+        changes.propose(
+                log.memberships().latest().withLogVersion(version),
+                new EngineEvent.LogVersionRaised(context.partition(), version));
     }
 }

@@ -4,7 +4,6 @@ import io.ridgeline.engine.context.EngineEvent;
 import io.ridgeline.engine.context.ReplicaContext;
 import io.ridgeline.engine.log.Configuration;
 import io.ridgeline.engine.log.IdCheck;
-import io.ridgeline.engine.log.Memberships;
 import io.ridgeline.engine.log.ReplicaLog;
 import io.ridgeline.engine.request.AppendResult;
 import io.ridgeline.engine.request.AppendResult.Indeterminate.Cause;
@@ -85,7 +84,6 @@ public final class Sequencer {
         if (refuseBySize(request, transaction.lengthBytes())
                 || decideByIds(request, transaction)
                 || waitsForLock.test(request)
-                || (request.needsLogVersion() && refuseByLogVersion(request))
                 || decideByConditions(request)
                 || refuseByLimits(request, transaction, available)) {
             return;
@@ -194,22 +192,6 @@ public final class Sequencer {
             conflict(request, result);
         }
         return result != null;
-    }
-
-    /// Refuses a request unless the configuration that allows it is confirmed (V2).
-    public boolean refuseByLogVersion(ExecuteTransaction request) {
-        int needed = request.neededVersion();
-        Memberships memberships = log.memberships();
-        if (!memberships.isEmpty() && memberships.confirmed().logVersion() >= needed) {
-            return false;
-        }
-        boolean isOld = !memberships.isEmpty() && memberships.latest().logVersion() < needed;
-        request.answer(
-                isOld
-                        ? new AppendResult.UpgradeRequired(context.partition(), needed)
-                        : new AppendResult.Stopped(
-                                context.partition(), "its log version is not confirmed yet"));
-        return true;
     }
 
     /// {@return the first version that remains after a trim} It is never beyond the end of a stream

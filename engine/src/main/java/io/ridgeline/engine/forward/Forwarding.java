@@ -1,6 +1,5 @@
 package io.ridgeline.engine.forward;
 
-import io.ridgeline.engine.Protocol;
 import io.ridgeline.engine.context.ByteBudget;
 import io.ridgeline.engine.context.EngineEvent;
 import io.ridgeline.engine.context.NodeClock;
@@ -11,19 +10,15 @@ import io.ridgeline.engine.message.NodeMessage.ExecuteForward;
 import io.ridgeline.engine.message.NodeMessage.ReadIndexAnswer;
 import io.ridgeline.engine.message.NodeMessage.ReadIndexForward;
 import io.ridgeline.engine.peer.PeerSet;
-import io.ridgeline.engine.request.AppendCondition;
 import io.ridgeline.engine.request.AppendResult;
 import io.ridgeline.engine.request.AppendResult.Indeterminate.Cause;
 import io.ridgeline.engine.request.ExecuteTransaction;
-import io.ridgeline.engine.request.Expectation;
 import io.ridgeline.engine.request.ReadIndexRequest;
 import io.ridgeline.engine.request.ReadIndexResult;
-import io.ridgeline.engine.request.StreamCondition;
 import io.ridgeline.engine.settings.ShardSettings;
 import io.ridgeline.spi.Incarnation;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
-import io.ridgeline.spi.ProtocolVersions;
 import io.ridgeline.spi.transport.Lane;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -118,9 +113,6 @@ public final class Forwarding {
             refuse(request, to);
             return;
         }
-        if (refuseByVersion(request, to)) {
-            return;
-        }
         ports.record(new EngineEvent.Forwarded(request.partition(), to, request.hops()));
         long id = addSent(new SentAppend(request, to));
         List<NodeId> tried = new ArrayList<>(request.tried());
@@ -134,40 +126,11 @@ public final class Forwarding {
                         request.hops() + 1,
                         tried,
                         request.deadlineNanos() - clock.getAsLong(),
-                        conditionsFor(request, to),
+                        request.conditions(),
                         request.transaction(),
                         receiver.startedAt(),
                         request.step(),
                         nodeClock.latest()));
-    }
-
-    /// An older node would drop the frame with a query, or store a trim as an ordinary event.
-    private boolean refuseByVersion(ExecuteTransaction request, NodeId to) {
-        int needed = request.neededVersion();
-        if (needed == Protocol.VERSIONS.min()) {
-            return false;
-        }
-        ProtocolVersions spoken = peers.versionsOf(to);
-        if (spoken == null) {
-            refuse(request, to);
-        } else if (spoken.max() < needed) {
-            request.answer(new AppendResult.UpgradeRequired(request.partition(), needed));
-        } else {
-            return false;
-        }
-        return true;
-    }
-
-    /// An older node would drop the frame with a condition on trims, which it ignores in the
-    /// requests of its own clients (X8).
-    private List<AppendCondition> conditionsFor(ExecuteTransaction request, NodeId to) {
-        ProtocolVersions spoken = peers.versionsOf(to);
-        return spoken != null && spoken.max() >= Protocol.SAFE_DELETION
-                ? request.conditions()
-                : request.conditions().stream()
-                        .filter(each ->
-                                !(each instanceof StreamCondition(_, Expectation.NotTrimmed _)))
-                        .toList();
     }
 
     /// Asks the coordinator up to where a read must see.

@@ -128,7 +128,13 @@ public final class ReplicaSet {
                 && !memberships.isChanging(log.watermark().index());
     }
 
-    /// {@return the policy for smaller quorums; off until the upgrade of the log is finished}
+    /// {@return whether the log is older than all versions that this node speaks} (V4)
+    public boolean isOutdated() {
+        return !memberships.isEmpty()
+                && memberships.latest().logVersion() < context.settings().versions().min();
+    }
+
+    /// {@return the policy for smaller quorums; off until a log of the first version is raised}
     public AdaptationPolicy adaptation() {
         return memberships.isEmpty()
                         || memberships.confirmed().logVersion() < Protocol.MEMBERSHIP_CHANGES

@@ -122,6 +122,11 @@ public final class Admission {
                             host.partition(), "the configuration is being repaired"));
             return;
         }
+        if (log.replicas().isOutdated()) {
+            request.answer(
+                    new AppendResult.Stopped(host.partition(), "its log version is being raised"));
+            return;
+        }
         if (restore.isActive()) {
             request.answer(
                     new AppendResult.Stopped(

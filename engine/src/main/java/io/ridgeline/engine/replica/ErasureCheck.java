@@ -15,8 +15,7 @@ import java.util.Optional;
 record ErasureCheck(ReplicaLog log, Sequencer sequencer, KeyLocks locks) {
     /// {@return whether the request was answered}
     boolean decides(ExecuteTransaction request) {
-        if (sequencer.decideByIds(request, request.transaction())
-                || sequencer.refuseByLogVersion(request)) {
+        if (sequencer.decideByIds(request, request.transaction())) {
             return true;
         }
         Erasure erasure = Erasure.of(request.transaction());

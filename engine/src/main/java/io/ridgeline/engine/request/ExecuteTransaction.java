@@ -1,12 +1,9 @@
 package io.ridgeline.engine.request;
 
-import io.ridgeline.engine.Protocol;
 import io.ridgeline.engine.settings.Timings;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
-import io.ridgeline.spi.event.Erasure;
 import io.ridgeline.spi.event.Transaction;
-import io.ridgeline.spi.event.Trim;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -101,50 +98,6 @@ public final class ExecuteTransaction {
     /// {@return the nodes that have had the request}
     public List<NodeId> tried() {
         return tried;
-    }
-
-    /// {@return the protocol version that a node needs to understand the request}
-    public int neededVersion() {
-        if (TimerStreams.isIn(transaction)) {
-            return Protocol.TIMERS;
-        }
-        if (SnapshotStreams.isIn(transaction)) {
-            return Protocol.SNAPSHOTS;
-        }
-        if (Erasure.isIn(transaction)) {
-            return Protocol.ERASURES;
-        }
-        if (needsTombstones()) {
-            return Protocol.TOMBSTONES;
-        }
-        if (step != null) {
-            return Protocol.LOCKS;
-        }
-        if (transaction.isTrim()) {
-            return Protocol.TRIMS;
-        }
-        for (AppendCondition condition : conditions) {
-            if (condition instanceof QueryCondition) {
-                return Protocol.QUERY_CONDITIONS;
-            }
-        }
-        return Protocol.VERSIONS.min();
-    }
-
-    /// {@return whether all replicas must understand the request, and not only the coordinator}
-    public boolean needsLogVersion() {
-        return transaction.isTrim()
-                || SnapshotStreams.isIn(transaction)
-                || TimerStreams.isIn(transaction);
-    }
-
-    private boolean needsTombstones() {
-        for (AppendCondition condition : conditions) {
-            if (condition instanceof StreamCondition stream && stream.expect().ignoresTrimmed()) {
-                return true;
-            }
-        }
-        return transaction.isTrim() && Trim.of(transaction).isTombstone();
     }
 
     /// Answers the request.

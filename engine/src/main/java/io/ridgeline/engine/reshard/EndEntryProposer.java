@@ -1,6 +1,5 @@
 package io.ridgeline.engine.reshard;
 
-import io.ridgeline.engine.Protocol;
 import io.ridgeline.engine.context.EngineEvent;
 import io.ridgeline.engine.context.FailureDetector;
 import io.ridgeline.engine.context.ReplicaContext;
@@ -164,10 +163,7 @@ final class EndEntryProposer {
     }
 
     private boolean mayEnd() {
-        return changes.isAllowed()
-                && log.replicas().isSettled()
-                && log.isIntact()
-                && log.memberships().latest().logVersion() >= Protocol.SPLITS;
+        return changes.isAllowed() && log.replicas().isSettled() && log.isIntact();
     }
 
     /// A child needs its quorums. It waits a little for further replicas that are in contact.

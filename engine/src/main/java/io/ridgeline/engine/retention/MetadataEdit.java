@@ -41,8 +41,7 @@ public record MetadataEdit(
     /// Otherwise, a plain append will do.
     ///
     /// @param mayTrim whether the caller has that right
-    /// @param isUpgraded false before log version 7, where limits cost a stream one of the rules
-    public boolean needsEnforcing(boolean mayTrim, boolean isUpgraded) {
+    public boolean needsEnforcing(boolean mayTrim) {
         RetentionLimits wanted = wanted();
         if (isCopy() && !mayTrim) {
             return false;
@@ -58,7 +57,7 @@ public record MetadataEdit(
             // Copied values protect the stream from a tighter rule.
             return mayTrim && !declared.keepsAll() && ofRule().isTighterThan(declared);
         }
-        return !equalsRule() || (mayTrim && isUpgraded);
+        return !equalsRule() || mayTrim;
     }
 
     private RetentionLimits ofRule() {

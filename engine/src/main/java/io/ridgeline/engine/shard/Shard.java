@@ -1,6 +1,5 @@
 package io.ridgeline.engine.shard;
 
-import io.ridgeline.engine.Protocol;
 import io.ridgeline.engine.admin.Commands;
 import io.ridgeline.engine.command.AdminCommand;
 import io.ridgeline.engine.command.CommandResult;
@@ -683,17 +682,11 @@ public final class Shard {
         return replicas.all().stream().map(HostedReplica::partition).toList();
     }
 
-    /// {@return whether another node may copy the bucket} Its replicas must be sound, and no
-    /// release may run any more that could not read the copy.
+    /// {@return whether another node may copy the bucket} Its replicas must be sound.
     public boolean mayBeCopied() {
         List<PartitionReplica> all = replicas.opened();
         return all.stream().allMatch(Shard::isSound)
-                && all.stream()
-                        .map(replica -> replica.log().memberships())
-                        .anyMatch(members ->
-                                !members.isEmpty()
-                                        && members.confirmed().logVersion()
-                                                >= Protocol.BUCKET_COPIES);
+                && all.stream().anyMatch(replica -> !replica.log().memberships().isEmpty());
     }
 
     private static boolean isSound(PartitionReplica replica) {

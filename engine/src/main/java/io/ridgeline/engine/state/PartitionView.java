@@ -1,6 +1,5 @@
 package io.ridgeline.engine.state;
 
-import io.ridgeline.engine.Protocol;
 import io.ridgeline.engine.lineage.PartitionEnd;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.storage.LogPosition;
@@ -43,11 +42,6 @@ public record PartitionView(
     /// {@return whether a restore has begun, and is not known to be finished}
     public boolean isRestoring() {
         return origin != null && !origin.finished();
-    }
-
-    /// {@return whether the partition is open, and its log is known to be too old for commit times}
-    public boolean lacksCommitTimes() {
-        return end == null && logVersion > 0 && logVersion < Protocol.COMMIT_TIMES;
     }
 
     /// {@return the last sequence up to which positions of a cluster from which this one was

@@ -47,7 +47,7 @@ public final class Participant {
     ///
     /// @param available whether a write quorum is in contact
     public void onStep(ExecuteTransaction request, TransactionStep step, boolean available) {
-        if (sequencer.refuseUnless(available, request) || sequencer.refuseByLogVersion(request)) {
+        if (sequencer.refuseUnless(available, request)) {
             return;
         }
         switch (step.kind()) {

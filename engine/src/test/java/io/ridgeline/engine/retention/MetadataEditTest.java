@@ -27,8 +27,7 @@ class MetadataEditTest {
             List<MetadataLimits> longer = new ArrayList<>(history);
             longer.addFirst(
                     new MetadataLimits(
-                            edit.declared(),
-                            edit.needsEnforcing(mayTrim, true) ? edit.wanted() : null));
+                            edit.declared(), edit.needsEnforcing(mayTrim) ? edit.wanted() : null));
             return longer;
         }
 
@@ -42,7 +41,7 @@ class MetadataEditTest {
 
     @Test
     void aWriterWhoMayNotTrimNeverTightensALimit() {
-        assertThat(cases().filter(each -> !each.edit.needsEnforcing(false, true)))
+        assertThat(cases().filter(each -> !each.edit.needsEnforcing(false)))
                 .isNotEmpty()
                 .noneMatch(each -> each.after(false).isTighterThan(each.before()));
     }
@@ -82,7 +81,7 @@ class MetadataEditTest {
                 .isNotEmpty()
                 .allMatch(each -> each.after(true).equals(each.edit.declared()))
                 .allMatch(each ->
-                        each.edit.needsEnforcing(false, true)
+                        each.edit.needsEnforcing(false)
                                 || each.after(false).equals(each.edit.declared()));
     }
 

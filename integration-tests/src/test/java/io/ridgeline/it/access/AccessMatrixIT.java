@@ -906,7 +906,7 @@ class AccessMatrixIT {
             assertThat(client.read(Source.stream(OWN + "poison")).stream())
                     .allMatch(RecordedEvent::isSkipped);
             assertThatThrownBy(() -> client.operations().skip(foreign, "test"))
-                    .hasMessageContaining("ridgeline.auth.allow=limited-operators")
+                    .hasMessageContaining("is limited to some streams")
                     .message()
                     .doesNotContain(FOREIGN);
         }

@@ -43,8 +43,6 @@ import io.ridgeline.spi.event.Ordinals;
 import io.ridgeline.spi.event.Slots;
 import io.ridgeline.storage.postgres.TestDatabase;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -136,7 +134,6 @@ class BackupIT {
                 .event(EventData.json("Mistake", "{}").withCreated(Instant.EPOCH))
                 .send();
 
-        awaitMarkOf(paid.getLast());
         runbook("backup", original, yesterday);
         try (LocalCluster restored = cluster("yesterday", 1).start()) {
             assertThat(runbook("restore", restored, yesterday))
@@ -494,22 +491,6 @@ class BackupIT {
     private static List<Long> offsets(RidgelineClient reader, String key) {
         KeyOffsets offsets = reader.key(key).offsets();
         return reader.key(key).read(Query.all()).events().stream().map(offsets::of).toList();
-    }
-
-    /// Waits until a node has recorded, by itself, a mark with an event.
-    private void awaitMarkOf(AppendResult event) {
-        // A request for marks would take a sample, so this reads the file.
-        Path file = original.node(2).data().resolve("time-marks/1");
-        byte[] mark =
-                ByteBuffer.allocate(16)
-                        .putInt(event.partition())
-                        .putInt(0)
-                        .putLong(event.lastSequence())
-                        .array();
-        await(() ->
-                Files.exists(file)
-                        && Files.readString(file, StandardCharsets.ISO_8859_1)
-                                .contains(new String(mark, StandardCharsets.ISO_8859_1)));
     }
 
     /// Runs a code block of the manual, whose page has the same name.

@@ -33,7 +33,7 @@ class ProtocolVersionIT {
             cluster.logOnFailure(() -> {
                 assertThat(cluster.status(1).getMembersList())
                         .allSatisfy(each -> {
-                            assertThat(each.getProtocolMin()).isEqualTo(1);
+                            assertThat(each.getProtocolMin()).isEqualTo(CURRENT - 1);
                             assertThat(each.getProtocolMax()).isEqualTo(CURRENT);
                             assertThat(each.getProtocol()).isEqualTo(CURRENT);
                         });
@@ -61,7 +61,9 @@ class ProtocolVersionIT {
                                 .contains(
                                         "node n3 speaks protocol versions "
                                                 + LATER_RANGE
-                                                + ", this node 1 to "
+                                                + ", this node "
+                                                + (CURRENT - 1)
+                                                + " to "
                                                 + CURRENT
                                                 + ": they share none",
                                         "upgrade this node first, to a release that speaks "
@@ -100,7 +102,7 @@ class ProtocolVersionIT {
                 assertThat(outcome.exit()).as(third.err()).isEqualTo(1);
                 assertThat(outcome.err())
                         .contains(
-                                "this node speaks protocol versions 1 ",
+                                "this node speaks protocol versions " + (CURRENT - 1),
                                 "node n1 speaks " + LATER_RANGE + ", node n2 speaks " + LATER_MIN,
                                 "start a release of Ridgeline here",
                                 "docs/operating/upgrade.md");

@@ -68,8 +68,7 @@ class PluginTemplateIT {
             assertThat(used.out().lines().toList().getLast()).contains("Started");
             assertThat(node.data())
                     .as("no events are on disk")
-                    .isDirectoryNotContaining(
-                            "regex:.*(?<!storage-type|time-marks|folder-identity)");
+                    .isDirectoryNotContaining("regex:.*(?<!storage-type|folder-identity)");
         }
     }
 

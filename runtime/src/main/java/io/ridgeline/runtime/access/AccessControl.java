@@ -2,7 +2,6 @@ package io.ridgeline.runtime.access;
 
 import io.ridgeline.api.forms.Prefixes;
 import io.ridgeline.runtime.access.Account.Login;
-import io.ridgeline.runtime.config.Exemption;
 import io.ridgeline.runtime.config.RidgelineConfig;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
@@ -14,11 +13,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import javax.security.auth.x500.X500Principal;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +31,6 @@ public final class AccessControl {
     private final @Nullable Path userFile;
     private final @Nullable ProviderKeys keys;
     private final @Nullable JwtVerifier jwt;
-    private final Set<Exemption> exemptions;
     private final SharedKeys sharedKeys;
     private final DeniedCalls denied = new DeniedCalls(System::nanoTime, LOG::warn);
     private final List<String> warnings;
@@ -50,7 +46,6 @@ public final class AccessControl {
     private AccessControl(RidgelineConfig config) {
         RidgelineConfig.Auth auth = config.auth();
         userFile = auth.users().map(Path::of).orElse(null);
-        exemptions = Exemption.of(auth);
         sharedKeys = SharedKeys.of(auth);
         keys =
                 auth.jwt()
@@ -62,14 +57,9 @@ public final class AccessControl {
                         ? null
                         : new JwtVerifier(
                                 auth.jwt(),
-                                exemptions,
                                 keys,
                                 subject -> users.find(new Login(Account.SUBJECT, subject)));
-        warnings =
-                Stream.concat(
-                                warnings(config, isEnabled()).stream(),
-                                exemptions.stream().map(Exemption::warning))
-                        .toList();
+        warnings = warnings(config, isEnabled());
         acceptsCertificates = config.tls().clientCa().isPresent();
         acceptsDelegation = acceptsCertificates && config.console().enabled();
     }
@@ -157,15 +147,9 @@ public final class AccessControl {
         delegatedLogins = source;
     }
 
-    /// {@return whether a check is turned off}
-    public boolean allows(Exemption exemption) {
-        return exemptions.contains(exemption);
-    }
-
     /// {@return the access of a call by a user}
     CallAccess accessOf(User user, String address) {
-        return new CallAccess(
-                user, address, sharedKeys, allows(Exemption.LIMITED_OPERATORS), this::onDenied);
+        return new CallAccess(user, address, sharedKeys, this::onDenied);
     }
 
     /// {@return the access of a caller}

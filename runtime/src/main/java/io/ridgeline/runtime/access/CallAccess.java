@@ -7,7 +7,6 @@ import io.ridgeline.engine.request.AppendCondition;
 import io.ridgeline.engine.request.QueryCondition;
 import io.ridgeline.engine.request.StreamCondition;
 import io.ridgeline.engine.request.TimerStreams;
-import io.ridgeline.runtime.config.Exemption;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.spi.event.Events;
@@ -27,11 +26,11 @@ public final class CallAccess {
 
     /// Access to all streams.
     public static final CallAccess UNLIMITED =
-            new CallAccess(User.ANYONE, "", new SharedKeys(List.of(), false), false, (_, _) -> {});
+            new CallAccess(User.ANYONE, "", new SharedKeys(List.of(), false), (_, _) -> {});
 
     /// The access of the node itself, which also sees its own streams.
     public static final CallAccess NODE =
-            new CallAccess(User.NODE, "", new SharedKeys(List.of(), false), false, (_, _) -> {});
+            new CallAccess(User.NODE, "", new SharedKeys(List.of(), false), (_, _) -> {});
 
     private final User user;
     private final String address;
@@ -40,17 +39,11 @@ public final class CallAccess {
     private final boolean seesInternalStreams;
     private final BiConsumer<String, String> onDenied;
 
-    /// @param operatesAllStreams whether the user's limit to streams does not apply to its
-    ///   operations
     /// @param onDenied receives the caller and the reason if a stream is denied
     CallAccess(
-            User user,
-            String address,
-            SharedKeys sharedKeys,
-            boolean operatesAllStreams,
-            BiConsumer<String, String> onDenied) {
+            User user, String address, SharedKeys sharedKeys, BiConsumer<String, String> onDenied) {
         this.sharedKeys = sharedKeys;
-        this.operatesAllStreams = operatesAllStreams || !user.isLimited();
+        this.operatesAllStreams = !user.isLimited();
         this.address = address;
         this.seesInternalStreams = user.isNode();
         this.user = user;
@@ -199,10 +192,7 @@ public final class CallAccess {
     public void requireOperatorOfAllStreams(String operation) {
         if (!operatesAllStreams) {
             throw new RefusedException(
-                    deny(
-                            "is limited to some streams, and may not "
-                                    + operation
-                                    + Exemption.LIMITED_OPERATORS.hint()));
+                    deny("is limited to some streams, and may not " + operation));
         }
     }
 

@@ -3,7 +3,6 @@ package io.ridgeline.runtime.access;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.ridgeline.runtime.access.ProviderKeys.KeySet;
-import io.ridgeline.runtime.config.Exemption;
 import io.ridgeline.runtime.config.RidgelineConfig;
 import java.util.Comparator;
 import java.util.List;
@@ -40,7 +39,6 @@ final class JwtVerifier {
     private static final String LOGOUT_EVENT = "http://schemas.openid.net/event/backchannel-logout";
 
     private final ProviderKeys keys;
-    private final Set<Exemption> exemptions;
     private final TokenClaims users;
     private final JwtConsumer claimChecks;
     private final Function<String, Optional<User>> bySubject;
@@ -55,13 +53,11 @@ final class JwtVerifier {
     /// @param bySubject finds a user that is defined here, and not by its token
     JwtVerifier(
             RidgelineConfig.Jwt config,
-            Set<Exemption> exemptions,
             ProviderKeys keys,
             Function<String, Optional<User>> bySubject) {
         this.keys = keys;
-        this.exemptions = exemptions;
         this.bySubject = bySubject;
-        users = new TokenClaims(config, exemptions.contains(Exemption.FALLBACK_GROUPS));
+        users = new TokenClaims(config);
         claimChecks =
                 new JwtConsumerBuilder()
                         // The signature is verified first, to tell its failures apart.
@@ -132,19 +128,14 @@ final class JwtVerifier {
             keys.requestLoad();
             return deny("the keys of the identity provider do not confirm its signature");
         }
-        check(
-                signer.isWeak(),
-                Exemption.WEAK_KEYS,
-                "it is signed with an RSA key of fewer than 2048 bits");
+        check(signer.isWeak(), "it is signed with an RSA key of fewer than 2048 bits");
+
         check(
                 !signer.isForSignatures(),
-                Exemption.ENCRYPTION_KEYS,
                 "it is signed with a key that is published for encryption");
         JwtClaims claims = claimChecks.processToClaims(token);
-        check(
-                !isLogin(header.getHeader("typ"), claims),
-                Exemption.ANY_TOKEN_TYPE,
-                "its type is not that of an access token");
+        check(!isLogin(header.getHeader("typ"), claims), "its type is not that of an access token");
+
         Verified result =
                 new Verified(
                         users.user(claims.getClaimsMap()),
@@ -186,9 +177,9 @@ final class JwtVerifier {
                         && events.containsKey(LOGOUT_EVENT));
     }
 
-    private void check(boolean isViolated, Exemption exemption, String problem) {
-        if (isViolated && !exemptions.contains(exemption)) {
-            throw new IllegalArgumentException(problem + exemption.hint());
+    private static void check(boolean isViolated, String problem) {
+        if (isViolated) {
+            throw new IllegalArgumentException(problem);
         }
     }
 

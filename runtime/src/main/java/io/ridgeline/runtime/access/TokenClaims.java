@@ -1,20 +1,15 @@
 package io.ridgeline.runtime.access;
 
-import io.ridgeline.runtime.config.Exemption;
 import io.ridgeline.runtime.config.RidgelineConfig;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the user in the claims of a verified JSON Web Token. Thread-safe.
 final class TokenClaims {
-    private static final Logger LOG = Logger.getLogger(TokenClaims.class);
     private static final String STREAMS_CLAIM = "ridgeline_streams";
 
     /// A segment of the path of a claim. In quotes, it may contain slashes.
@@ -22,14 +17,10 @@ final class TokenClaims {
 
     private final String groupsClaim;
     private final String groupPrefix;
-    private final boolean fallsBack;
-    private final AtomicBoolean hasWarned = new AtomicBoolean();
 
-    /// @param fallsBack whether [Exemption#FALLBACK_GROUPS] applies
-    TokenClaims(RidgelineConfig.Jwt config, boolean fallsBack) {
+    TokenClaims(RidgelineConfig.Jwt config) {
         groupsClaim = config.groupsClaim();
         groupPrefix = withoutRoot(config.groupPrefix());
-        this.fallsBack = fallsBack;
     }
 
     /// @throws IllegalArgumentException if a claim is not valid
@@ -46,14 +37,7 @@ final class TokenClaims {
                                         "it has none of the claims sub, preferred_username and upn"));
         Object configured =
                 claims.containsKey(groupsClaim) ? claims.get(groupsClaim) : nested(claims);
-        List<String> roles = roles(groups(configured));
-        List<String> fallback = roles(fallbackGroups(claims, configured));
-        if (!fallsBack && !roles.containsAll(fallback) && hasWarned.compareAndSet(false, true)) {
-            LOG.warnf(
-                    "a token has roles outside its claim %s, which do not count; check ridgeline.auth.jwt.groups-claim%s",
-                    groupsClaim, Exemption.FALLBACK_GROUPS.hint());
-        }
-        return User.of(name, fallsBack ? fallback : roles, streams(claims.get(STREAMS_CLAIM)));
+        return User.of(name, roles(groups(configured)), streams(claims.get(STREAMS_CLAIM)));
     }
 
     private @Nullable Object nested(Map<String, Object> claims) {
@@ -65,17 +49,6 @@ final class TokenClaims {
                             : null;
         }
         return value;
-    }
-
-    /// {@return the groups by the rules of SmallRye JWT}
-    private static List<String> fallbackGroups(
-            Map<String, Object> claims, @Nullable Object configured) {
-        List<String> groups = groups(configured == null ? claims.get("groups") : configured);
-        List<String> all = new ArrayList<>(groups);
-        if (claims.get("roleMappings") instanceof Map<?, ?> mappings) {
-            groups.forEach(group -> all.addAll(groups(mappings.get(group))));
-        }
-        return all;
     }
 
     private static List<String> groups(@Nullable Object claim) {

@@ -32,12 +32,13 @@ import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.shard.PartitionTable;
 import io.ridgeline.runtime.shard.ShardLoop;
 import io.ridgeline.spi.event.Transaction;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -50,7 +51,8 @@ public final class BackupCalls {
     private final NodeContext context;
     private final BackupReads reads;
     private final ShardCommands commands;
-    private volatile @Nullable TimeMarks timeMarks;
+    private final Executor fileThread;
+    private volatile @Nullable TimeMarkLog timeMarks;
     private volatile @Nullable LastBackup lastBackup;
 
     /// Refuses all calls until the node has opened its partitions.
@@ -66,6 +68,7 @@ public final class BackupCalls {
                                 reads.executor(),
                                 context.threads().pool("backup", 1)));
         this.commands = commands;
+        fileThread = context.threads().pool("backup-files", 1);
     }
 
     private static long countEvents(PartitionTable partitions) {
@@ -74,15 +77,10 @@ public final class BackupCalls {
                 .sum();
     }
 
-    /// Begins to record time marks in a data folder.
+    /// Begins to use the files in a data folder.
     public void start(Path dataFolder, PartitionTable partitions) {
         lastBackup = new LastBackup(dataFolder, partitions.clusterId());
-        timeMarks = new TimeMarks(dataFolder, partitions, context.threads(), context.wallClock());
-    }
-
-    /// Records the last time marks. Called before the timers stop.
-    public void stop() {
-        Optional.ofNullable(timeMarks).ifPresent(TimeMarks::sampleSoon);
+        timeMarks = new TimeMarkLog(dataFolder.resolve("time-marks"), partitions.clusterId());
     }
 
     /// Adds the original cluster to a status, and a warning until the restore is finished.
@@ -122,7 +120,19 @@ public final class BackupCalls {
     public CompletableFuture<TimeMarkPage> timeMarks(
             ListTimeMarksRequest request, CallAccess caller) {
         caller.requireAllEvents("ListTimeMarks");
-        return Require.started(timeMarks).list(request);
+        TimeMarkLog marks = Require.started(timeMarks);
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    try {
+                        return marks.read(request);
+                    } catch (IOException e) {
+                        throw RefusedException.of(
+                                ErrorCode.DAMAGED,
+                                "cannot read the time marks (%s); check the data folder"
+                                        .formatted(e));
+                    }
+                },
+                fileThread);
     }
 
     /// Stores the time of a complete backup.
@@ -135,14 +145,13 @@ public final class BackupCalls {
                     "time_millis is %d, expected a time above 0"
                             .formatted(request.getTimeMillis()));
         }
-        TimeMarks marks = Require.started(timeMarks);
         LastBackup last = Require.started(lastBackup);
         return CompletableFuture.supplyAsync(
                 () -> {
                     last.record(request.getTimeMillis(), context.wallClock().millis());
                     return RecordBackupResponse.getDefaultInstance();
                 },
-                marks.thread());
+                fileThread);
     }
 
     /// {@return the time of the last backup in milliseconds since 1970; 0 if none is known}

@@ -9,7 +9,6 @@ import io.ridgeline.api.v1.ReadTransactionsRequest;
 import io.ridgeline.api.v1.SkipRecord;
 import io.ridgeline.api.v1.StoredTransaction;
 import io.ridgeline.api.v1.TransactionPage;
-import io.ridgeline.engine.Protocol;
 import io.ridgeline.engine.request.ReadIndexRequest.Level;
 import io.ridgeline.engine.state.Fork;
 import io.ridgeline.engine.state.Origin;
@@ -54,10 +53,10 @@ record BackupReads(NodeContext context, ReadService reads, Executor pages) {
 
     private BackupPoint describeEnd(Partition partition, ReadIndex.UpTo end) {
         PartitionView state = stateWith(partition, end.lastSequence());
-        boolean hasCommitTimes = state.logVersion() >= Protocol.COMMIT_TIMES;
+
         return describe(partition, state, state.lastSequence())
                 .setTimeMillis(context.wallClock().millis())
-                .setClock(hasCommitTimes ? context.time().clock().now() : 0)
+                .setClock(context.time().clock().now())
                 .build();
     }
 
@@ -127,6 +126,11 @@ record BackupReads(NodeContext context, ReadService reads, Executor pages) {
                             cluster,
                             fork.oldHistory(),
                             state.lastSharedSequence(fork.oldHistory())));
+            if (fork.isLoss()) {
+                point.addLossesBuilder()
+                        .setLastSequence(fork.lastSequence())
+                        .setTimeMillis(fork.timeMillis());
+            }
         }
         Origin origin = state.origin();
         if (origin != null) {

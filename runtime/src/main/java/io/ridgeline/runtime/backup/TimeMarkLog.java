@@ -3,16 +3,12 @@ package io.ridgeline.runtime.backup;
 import io.ridgeline.api.v1.ListTimeMarksRequest;
 import io.ridgeline.api.v1.TimeMark;
 import io.ridgeline.api.v1.TimeMarkPage;
-import io.ridgeline.spi.config.PrivateFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.SeekableByteChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -21,11 +17,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
-/// The time marks of a node, in numbered files of which the oldest are deleted. For one thread.
+/// The time marks that releases up to 0.5.0 have left in a node's data folder, in numbered files.
+/// They place the events without commit times, so backups collect them.
 ///
-/// The files are not synced: other replicas record the same marks, and a restore notices missing
-/// ones. Records have a fixed size, so damage costs only the records that it hits. Their checksum
-/// covers the id of the cluster, which hides the marks of an earlier cluster in the same folder.
+/// Records have a fixed size, so damage costs only the records that it hits. Their checksum covers
+/// the id of the cluster, which hides the marks of an earlier cluster in the same folder.
 ///
 /// Layout of a record: u64 time, u32 partition, u32 history, u64 last sequence, u64 previous
 /// sequence, u32 CRC32C.
@@ -36,50 +32,10 @@ final class TimeMarkLog {
 
     private final Path folder;
     private final byte[] cluster;
-    private final int fileBytes;
-    private final int filesMax;
 
-    /// @param fileBytes the size at which a file is full; a file is also a page
-    TimeMarkLog(Path folder, UUID cluster, int fileBytes, int filesMax) {
+    TimeMarkLog(Path folder, UUID cluster) {
         this.folder = folder;
         this.cluster = cluster.toString().getBytes(StandardCharsets.UTF_8);
-        this.fileBytes = fileBytes;
-        this.filesMax = filesMax;
-    }
-
-    void append(List<TimeMark> marks) throws IOException {
-        PrivateFiles.folder(folder);
-        SortedSet<Long> numbers = numbers();
-        if (numbers.isEmpty()) {
-            numbers.add(1L);
-        } else if (Files.size(file(numbers.last())) >= fileBytes) {
-            numbers.add(numbers.last() + 1);
-        }
-        while (numbers.size() > filesMax) {
-            Files.delete(file(numbers.removeFirst()));
-        }
-        ByteBuffer out = ByteBuffer.allocate(marks.size() * RECORD_BYTES);
-        for (TimeMark mark : marks) {
-            int start = out.position();
-            out.putLong(mark.getTimeMillis())
-                    .putInt(mark.getPartition())
-                    .putInt(mark.getHistory())
-                    .putLong(mark.getLastSequence())
-                    .putLong(mark.getPreviousSequence());
-            out.putInt(checksum(out.array(), start));
-        }
-        out.flip();
-        try (SeekableByteChannel file =
-                Files.newByteChannel(
-                        file(numbers.last()),
-                        StandardOpenOption.CREATE,
-                        StandardOpenOption.WRITE)) {
-            // Overwrites a torn record.
-            file.position(file.size() / RECORD_BYTES * RECORD_BYTES);
-            while (out.hasRemaining()) {
-                file.write(out);
-            }
-        }
     }
 
     /// {@return the requested marks of the first file that has any}

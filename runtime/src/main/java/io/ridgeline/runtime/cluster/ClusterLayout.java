@@ -50,9 +50,6 @@ public record ClusterLayout(
     /// The partition that stores the layouts. It belongs to bucket 0.
     public static final PartitionId SYSTEM = new PartitionId(Integer.MIN_VALUE);
 
-    /// The first version of the protocol and of the logs that supports layouts.
-    public static final int PROTOCOL_VERSION = 2;
-
     private static final int SYSTEM_REPLICAS = 5;
     private static final int ENCODING = 1;
     private static final int ENCODING_WITH_LINEAGE = 2;

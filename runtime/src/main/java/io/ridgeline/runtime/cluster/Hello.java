@@ -37,11 +37,8 @@ public record Hello(
         @Nullable ClusterLayout layout) {
     private static final int VERSION = 1;
 
-    /// The feature of nodes that exchange users.
-    private static final int USERS = 1;
-
-    /// The feature of nodes that answer probes of their health.
-    private static final int HEALTH = 2;
+    /// The features that all supported releases have. Release 0.5.0 still looks for them.
+    private static final int USERS_AND_HEALTH = 3;
 
     /// The feature of nodes that know the message types from [PeerMessageType#STREAM_KEYS] on.
     private static final int STREAM_KEYS = 4;
@@ -80,7 +77,7 @@ public record Hello(
         out.varint(versions.max());
         out.u64(receiverStart);
         out.sized(layout == null ? ByteBuffer.allocate(0) : layout.encode());
-        out.varint(USERS | HEALTH | STREAM_KEYS);
+        out.varint(USERS_AND_HEALTH | STREAM_KEYS);
         return out.finish();
     }
 
@@ -100,20 +97,6 @@ public record Hello(
         ByteReader in = readerAtVersions(message);
         versions(in);
         return in.remaining() < Long.BYTES ? 0 : in.u64();
-    }
-
-    /// {@return whether the sender exchanges users with other nodes}
-    ///
-    /// @throws MalformedDataException if the message is not a hello
-    public static boolean exchangesUsers(ByteBuffer message) {
-        return hasFeature(message, USERS);
-    }
-
-    /// {@return whether the sender answers probes of its health}
-    ///
-    /// @throws MalformedDataException if the message is not a hello
-    static boolean answersProbes(ByteBuffer message) {
-        return hasFeature(message, HEALTH);
     }
 
     /// {@return whether the sender knows the message types from [PeerMessageType#STREAM_KEYS] on}

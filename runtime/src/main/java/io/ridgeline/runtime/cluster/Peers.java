@@ -56,9 +56,6 @@ public final class Peers {
     private final SortedMap<NodeId, ProtocolVersions> incompatibleVersions =
             new ConcurrentSkipListMap<>();
 
-    /// The nodes whose latest hello says that they answer probes of their health.
-    private final Set<NodeId> probed = ConcurrentHashMap.newKeySet();
-
     private Hello own;
     private List<NodeId> otherMembers = List.of();
     private @Nullable ConfigurationException rejection;
@@ -89,7 +86,6 @@ public final class Peers {
         conflicts.keySet().retainAll(otherMembers);
         incompatibleVersions.keySet().retainAll(otherMembers);
         otherClusterNodes.retainAll(otherMembers);
-        probed.retainAll(otherMembers);
     }
 
     /// Registers an action for each start time that this node hears of. Runs on a thread of its
@@ -199,23 +195,16 @@ public final class Peers {
         ClusterLayout newest = own.layout();
         for (Hello hello : hellos.values()) {
             ClusterLayout layout = hello.layout();
-            if (layout != null
-                    && layout.isNewerThan(newest)
-                    && supportsLayouts(hello.run().node())) {
+            if (layout != null && layout.isNewerThan(newest) && hasJoined(hello.run().node())) {
                 newest = layout;
             }
         }
         return Optional.ofNullable(newest);
     }
 
-    /// {@return whether a node has joined this cluster, and runs a release that supports layouts}
-    public synchronized boolean supportsLayouts(NodeId node) {
-        return !conflicts.containsKey(node)
-                && hello(node)
-                        .filter(hello ->
-                                hello.record() != null
-                                        && hello.versions().max() >= ClusterLayout.PROTOCOL_VERSION)
-                        .isPresent();
+    /// {@return whether a node has joined this cluster}
+    public synchronized boolean hasJoined(NodeId node) {
+        return !conflicts.containsKey(node) && hello(node).map(Hello::record).isPresent();
     }
 
     /// Replaces the incarnation of this node, and sends it to all members.
@@ -245,7 +234,6 @@ public final class Peers {
         if (ownVersions.shared(versions).isPresent()) {
             onOwnStartHeard(Hello.receiverStart(message));
             onHello(from, Hello.decode(message));
-            boolean _ = Hello.answersProbes(message) ? probed.add(from) : probed.remove(from);
         } else {
             onIncompatibleVersions(from, versions);
         }
@@ -271,7 +259,7 @@ public final class Peers {
         return (here.max() < there.max() ? "upgrade this node" : "upgrade that node")
                 + " first, to a release that speaks "
                 + (here.max() < there.max() ? there.min() : here.min())
-                + ", without skipping one: see docs/operating/upgrade.md";
+                + ", without skipping one, or stop all nodes for the upgrade: see docs/operating/upgrade.md";
     }
 
     void onHello(NodeId from, Hello hello) {
@@ -477,7 +465,7 @@ public final class Peers {
     /// {@return the other members that answer probes of their health}
     public synchronized List<NodeId> probed() {
         return otherMembers.stream()
-                .filter(node -> probed.contains(node) && isCompatible(node) && !isRemoved(node))
+                .filter(node -> isCompatible(node) && !isRemoved(node))
                 .toList();
     }
 

@@ -101,7 +101,7 @@ final class ConfigValidator {
     }
 
     private static void check(RidgelineConfig.Auth auth) {
-        Exemption.of(auth);
+
         RidgelineConfig.Jwt jwt = auth.jwt();
         require(
                 jwt.keys().isPresent() == jwt.issuer().isPresent(),

@@ -66,7 +66,6 @@ public final class NodeConfiguration {
 
     private final SortedMap<String, String> defaults = new TreeMap<>();
     private final SortedMap<String, Given> given = new TreeMap<>();
-    private final SortedMap<String, String> retiredSources = new TreeMap<>();
     private final ProviderRegistry providers;
     private final RidgelineConfig values;
 
@@ -85,12 +84,7 @@ public final class NodeConfiguration {
             }
         }
         readEnvironment(environment);
-        for (String key : RetiredKeys.replacements().keySet()) {
-            Given retired = given.remove(key);
-            if (retired != null) {
-                retiredSources.put(key, retired.source());
-            }
-        }
+
         for (Map.Entry<String, Given> each : given.entrySet()) {
             if (!defaults.containsKey(each.getKey())) {
                 throw unknown(each.getKey(), each.getValue());
@@ -160,10 +154,6 @@ public final class NodeConfiguration {
         for (String key : defaults.keySet()) {
             keys.put(environmentVariable(key), key);
         }
-        SortedMap<String, String> accepted = new TreeMap<>(keys);
-        for (String key : RetiredKeys.replacements().keySet()) {
-            accepted.put(environmentVariable(key), key);
-        }
         for (Map.Entry<String, String> each : new TreeMap<>(environment).entrySet()) {
             String name = each.getKey();
             if (!name.startsWith(VARIABLE_PREFIX)
@@ -171,7 +161,7 @@ public final class NodeConfiguration {
                     || KubernetesServiceLinks.isServiceLink(name, each.getValue())) {
                 continue;
             }
-            String key = accepted.get(name);
+            String key = keys.get(name);
             if (key == null) {
                 throw new ConfigurationException(
                         "unknown variable %s = \"%s\"%s; the name of a variable is the key in capitals with _, such as %s"
@@ -278,9 +268,9 @@ public final class NodeConfiguration {
         return values;
     }
 
-    /// {@return the warnings about [RetiredKeys] that are set, and about [SuspectValues]}
+    /// {@return the warnings about [SuspectValues]}
     public List<String> warnings() {
-        List<String> all = new ArrayList<>(RetiredKeys.warnings(retiredSources));
+        List<String> all = new ArrayList<>();
         given.forEach((key, own) ->
                 SuspectValues.warning(key, own.value(), own.source()).ifPresent(all::add));
         return all;

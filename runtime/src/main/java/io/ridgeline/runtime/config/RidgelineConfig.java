@@ -333,11 +333,6 @@ public interface RidgelineConfig {
         @WithDefault("true")
         boolean isolateKeys();
 
-        /// Checks to turn off for setups that depend on it, separated by commas: `fallback-groups`,
-        /// `weak-keys`, `encryption-keys`, `any-token-type`, `limited-operators`, `cross-origin`.
-        /// Each causes a warning.
-        Optional<List<String>> allow();
-
         /// Logins with JSON Web Tokens of an identity provider.
         Jwt jwt();
     }
@@ -498,6 +493,12 @@ public interface RidgelineConfig {
         /// nodes run the new release. Then no node can go back to the earlier one. By default, only
         /// the command finishes an upgrade.
         Optional<Duration> finishAfter();
+
+        /// Whether the node may convert data from before release 0.5.0, or from an unfinished
+        /// upgrade to it. Earlier releases cannot read the data afterwards. If not, the node
+        /// refuses to start on such data.
+        @WithDefault("false")
+        boolean convertOldData();
     }
 
     /// Requests to other nodes: appends that are forwarded to the coordinator of their partition,

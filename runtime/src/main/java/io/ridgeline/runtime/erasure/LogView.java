@@ -1,6 +1,5 @@
 package io.ridgeline.runtime.erasure;
 
-import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.engine.request.ReadIndexRequest;
 import io.ridgeline.engine.state.PartitionView;
 import io.ridgeline.runtime.read.ReadService;
@@ -38,10 +37,6 @@ record LogView(ConfirmedLog confirmed, PartitionTable table, long lastSequence, 
                         .await(partition, new ReadIndexRequest.Level.Linearizable(""), TIMEOUT);
         if (partition.published().history() != before.history()) {
             throw new RefusedException(PartitionRefusals.unreadable(partition.id()));
-        } else if (before.lacksCommitTimes()) {
-            throw RefusedException.of(
-                    ErrorCode.UPGRADE_REQUIRED,
-                    "erasure needs a finished upgrade; upgrade all nodes, and run 'ridgeline upgrade finish'");
         }
         return new LogView(
                 ConfirmedLog.of(partition, before).upTo(end.index()),

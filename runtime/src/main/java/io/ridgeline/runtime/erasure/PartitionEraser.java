@@ -169,8 +169,7 @@ final class PartitionEraser {
             }
             if (System.nanoTime() - deadline > 0
                     || context.isStopping()
-                    || result instanceof AppendResult.StorageFull
-                    || result instanceof AppendResult.UpgradeRequired) {
+                    || result instanceof AppendResult.StorageFull) {
                 throw new RefusedException(AppendRefusals.of(result, context.addresses()));
             }
             LockSupport.parkNanos(PAUSE_NANOS);

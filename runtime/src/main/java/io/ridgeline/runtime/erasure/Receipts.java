@@ -3,7 +3,6 @@ package io.ridgeline.runtime.erasure;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.ridgeline.api.v1.ErasureReceipt;
 import io.ridgeline.api.v1.NodeErasure;
-import io.ridgeline.engine.Protocol;
 import io.ridgeline.runtime.cluster.PeerMessageType;
 import io.ridgeline.runtime.context.NodeContext;
 import io.ridgeline.runtime.context.PeerRequests;
@@ -129,15 +128,11 @@ final class Receipts {
                         .toList();
         return ErasureReceipt.newBuilder()
                 .setTimeMicros(nowMicros)
-                .setCoversSnapshots(logs.stream().allMatch(Receipts::isUpgraded))
+                .setCoversSnapshots(true)
                 .addAllNodes(answers.stream().map(CompletableFuture::join).toList())
                 .addAllOutOfReach(recoveries(logs))
                 .addAllOutOfReach(OUT_OF_REACH)
                 .build();
-    }
-
-    private static boolean isUpgraded(LogView log) {
-        return log.hasEnded() || log.partition().published().logVersion() >= Protocol.SAFE_DELETION;
     }
 
     private static List<String> recoveries(List<LogView> logs) {

@@ -2,7 +2,6 @@ package io.ridgeline.runtime.erasure;
 
 import io.ridgeline.api.v1.EraseRequest;
 import io.ridgeline.api.v1.ErrorCode;
-import io.ridgeline.engine.Protocol;
 import io.ridgeline.engine.request.AppendResult;
 import io.ridgeline.runtime.access.Account;
 import io.ridgeline.runtime.access.InternalStreams;
@@ -63,14 +62,7 @@ record RequestCut(@Nullable Map<PartitionId, Long> lastOrdinals) {
                 return decode(found.get().entry().transaction().firstEvent(), request);
             }
         }
-        // Older releases would show the stream to their readers.
-        return request.getDryRun()
-                        || owners.stream()
-                                .noneMatch(log ->
-                                        log.partition().published().logVersion()
-                                                >= Protocol.SAFE_DELETION)
-                ? NONE
-                : store(request, logs, context);
+        return request.getDryRun() || owners.isEmpty() ? NONE : store(request, logs, context);
     }
 
     private static RequestCut store(EraseRequest request, List<LogView> logs, NodeContext context) {

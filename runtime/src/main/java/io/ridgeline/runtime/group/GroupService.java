@@ -229,13 +229,11 @@ public final class GroupService {
                 "retries.backoff_millis",
                 request.getRetries().getBackoffMillis(),
                 GroupSettings.BACKOFF_MILLIS_MAX);
-        // The leader knows the mode, and so the exact limit. One of the last release checks none.
+        // The leader knows the mode, and so the exact limit.
         requireAtMost(
                 "retries.parked_max",
                 request.getRetries().getParkedMax(),
-                leader.hasFinishedUpgrade() || wanted.isByEvent()
-                        ? GroupLeader.PARKED_EVENTS_MAX
-                        : STREAMS_MAX);
+                GroupLeader.PARKED_EVENTS_MAX);
         LeaderRequest create =
                 LeaderRequest.of(Kind.CREATE, request.toBuilder().clearStart().build(), caller);
         // The start of an existing group may have become invalid, and is ignored.
@@ -342,11 +340,9 @@ public final class GroupService {
         return lookUpAndAsk(
                         request.getGroup(),
                         caller,
-                        () -> {
-                            requireVersion(Protocol.TIMERS, "advance", request.getGroup());
-                            return advance.with(
-                                    GroupOrigin.after(places.ordinal("to", request.getTo())));
-                        },
+                        () ->
+                                advance.with(
+                                        GroupOrigin.after(places.ordinal("to", request.getTo()))),
                         LEADER_TIMEOUT)
                 .thenApply(answer -> answer.as(GroupChange.parser()));
     }

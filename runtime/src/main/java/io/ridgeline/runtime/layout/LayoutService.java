@@ -125,11 +125,11 @@ public final class LayoutService {
         }
     }
 
-    /// {@return the connected members that support layouts, this node included}
+    /// {@return the connected members that have joined, this node included}
     private SortedMap<NodeId, Member> running() {
         SortedMap<NodeId, Member> running = new TreeMap<>();
         for (Member member : connected.get()) {
-            if (peers.supportsLayouts(member.node())) {
+            if (peers.hasJoined(member.node())) {
                 running.put(member.node(), member);
             }
         }
@@ -192,7 +192,7 @@ public final class LayoutService {
                 local.isEmpty()
                         ? survey.ask(running().keySet()).logVersion(layout.placements().firstKey())
                         : local.stream().mapToInt(PartitionStatus::logVersion).max().orElse(0);
-        if (logVersion >= ClusterLayout.PROTOCOL_VERSION) {
+        if (logVersion > 0) {
             system.loop().found(system.id(), founders);
         }
     }
@@ -298,18 +298,12 @@ public final class LayoutService {
                 .build();
     }
 
-    /// A node with a layout begins no log, and the previous release would ignore the layout.
+    /// A node with a layout begins no log, so all logs must have begun.
     private void requireFirstLayoutAllowed() {
         ClusterLayout layout = current;
         Set<NodeId> running = running().keySet();
         SurveyResult replicas = survey.ask(running);
         Set<PartitionId> partitions = layout.placements().headMap(system.id()).keySet();
-        if (partitions.stream()
-                .map(replicas::logVersion)
-                .anyMatch(version -> version > 0 && version < ClusterLayout.PROTOCOL_VERSION)) {
-            throw LayoutPlanner.refused(
-                    "the upgrade is not finished; run 'ridgeline upgrade finish' first");
-        }
         for (PartitionId partition : partitions) {
             // After a disaster, a partition without survivors must not block the repair of the
             // others.

@@ -4,7 +4,6 @@ import static io.ridgeline.runtime.layout.LayoutPlanner.refused;
 
 import io.ridgeline.api.v1.MergePartitions;
 import io.ridgeline.api.v1.SplitPartition;
-import io.ridgeline.engine.Protocol;
 import io.ridgeline.engine.lineage.Lineage;
 import io.ridgeline.engine.lineage.SlotSet;
 import io.ridgeline.runtime.cluster.ClusterLayout;
@@ -93,18 +92,9 @@ record SplitPlanner(
                     "no node reports the log of partition %s; start its nodes %s, or wait until 'ridgeline layout' shows that it has begun"
                             .formatted(parent, layout.nodesOf(parent)));
         }
-        requireFinishedUpgrade();
+
         return lineage.including(
                 parent, SlotSet.of(slot -> record.partitionOfSlot(slot).equals(parent)));
-    }
-
-    /// Nodes of earlier releases cannot read a layout with a lineage.
-    private void requireFinishedUpgrade() {
-        if (layout.placements().keySet().stream()
-                .mapToInt(logVersions)
-                .anyMatch(version -> version > 0 && version < Protocol.SPLITS)) {
-            throw refused("the upgrade is not finished; run 'ridgeline upgrade finish' first");
-        }
     }
 
     /// One thread runs a bucket, and a child looks up its ancestors on that thread.

@@ -1,9 +1,7 @@
 package io.ridgeline.runtime.monitoring;
 
-import io.ridgeline.engine.Protocol;
 import io.ridgeline.runtime.cluster.PeerMessageType;
 import io.ridgeline.spi.NodeId;
-import io.ridgeline.spi.ProtocolVersions;
 import io.ridgeline.spi.codec.ByteReader;
 import io.ridgeline.spi.codec.ByteWriter;
 import java.nio.ByteBuffer;
@@ -19,8 +17,6 @@ import java.util.function.LongSupplier;
 /// [System#nanoTime] of the request; u64 time of the sender in milliseconds since 1970.
 public final class ClockOffsets {
 
-    private static final int FIRST_VERSION = 2;
-
     private final BiConsumer<NodeId, ByteBuffer> sender;
     private final LongSupplier clockMillis;
     private final Map<NodeId, Long> offsetMillis = new ConcurrentHashMap<>();
@@ -29,11 +25,6 @@ public final class ClockOffsets {
     public ClockOffsets(BiConsumer<NodeId, ByteBuffer> sender, LongSupplier clockMillis) {
         this.sender = sender;
         this.clockMillis = clockMillis;
-    }
-
-    /// {@return whether a node understands these messages}
-    public static boolean isSupported(ProtocolVersions versions) {
-        return Protocol.VERSIONS.shared(versions).orElse(0) >= FIRST_VERSION;
     }
 
     /// Asks some nodes for their time, and forgets all others.

@@ -317,14 +317,7 @@ public final class NodeMonitor {
                         .sorted()
                         .toList();
         if (samples++ % SAMPLES_PER_CLOCK_CHECK == 0) {
-            clocks.measure(
-                    others.stream()
-                            .filter(each ->
-                                    running.isConnected(each)
-                                            && running.protocolVersions(each)
-                                                    .filter(ClockOffsets::isSupported)
-                                                    .isPresent())
-                            .toList());
+            clocks.measure(others.stream().filter(running::isConnected).toList());
         }
         return others.stream()
                 .map(each ->

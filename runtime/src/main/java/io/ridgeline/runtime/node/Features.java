@@ -1,6 +1,5 @@
 package io.ridgeline.runtime.node;
 
-import io.ridgeline.engine.Protocol;
 import io.ridgeline.runtime.access.AccessControl;
 import io.ridgeline.runtime.access.users.UserReplica;
 import io.ridgeline.runtime.append.AppendService;
@@ -79,15 +78,7 @@ public record Features(
         ReadSettings settings = ReadSettings.of(config, Runtime.getRuntime().availableProcessors());
         ReadService reads =
                 new ReadService(
-                        context,
-                        settings,
-                        remotes,
-                        unread,
-                        memory.share(MemoryUse.READ_AHEAD),
-                        node ->
-                                versions.apply(node)
-                                        .filter(spoken -> spoken.max() >= Protocol.COMMIT_TIMES)
-                                        .isPresent());
+                        context, settings, remotes, unread, memory.share(MemoryUse.READ_AHEAD));
         MemoryShare appendMemory = memory.share(MemoryUse.APPENDS);
         SchemaRegistry schemas =
                 new SchemaRegistry(context, reads, config.schema().validation(), appendMemory);
@@ -151,7 +142,6 @@ public record Features(
         groups.stop();
         context.markStopping();
         scrubber.stop();
-        backups.stop();
 
         context.threads().stopTimers();
         users.close();

@@ -220,7 +220,7 @@ final class NodeStartup {
         copyGuard.onOpened(loops);
         ReplicaSurvey survey = new ReplicaSurvey(features.context(), loops, opened);
         dispatcher.attach(loops, opened);
-        features.copies().start(loops, peers::versions);
+        features.copies().start(loops);
         features.health().start(loops, peers::probed);
         time.waiters()
                 .attach(wanted ->
@@ -471,6 +471,9 @@ final class NodeStartup {
             CopyGuard copyGuard) {
         Set<PartitionId> unreplicated = layouts.unreplicated(record, self, number);
         LogBucket bucket = storage.bucket(number, unreplicated);
+        if (!configuration.values().upgrade().convertOldData()) {
+            OldLogs.refuse(bucket, self);
+        }
         Set<PartitionId> restored = new TreeSet<>();
         // Without that list, an empty log may be that of a new disk.
         if (layouts.hasSavedUnreplicated()) {

@@ -101,7 +101,7 @@ final class PeerMessageDispatcher implements MessageHandler {
             if (type == PeerMessageType.HELLO) {
                 peers.onHello(from, message);
                 if (peers.isCompatible(from)) {
-                    users.onHello(from, Hello.exchangesUsers(message));
+                    users.onHello(from);
                     features.setKnowsNewTypes(from, Hello.knowsNewTypes(message));
                 }
                 return;

@@ -40,7 +40,7 @@ final class RankChanges {
     /// Notes a lookup after a loss. Blocks the first time.
     ///
     /// @param stream has another name after each loss
-    void onLookup(StreamKey stream, ReadSnapshot snapshot, boolean mayStore) {
+    void onLookup(StreamKey stream, ReadSnapshot snapshot) {
         FirstUse known = firstUse;
         if (known != null && known.stream.equals(stream)) {
             return;
@@ -54,7 +54,7 @@ final class RankChanges {
                         ? context.wallClock().millis()
                         : stored.getFirst().data().asReadOnlyByteBuffer().getLong();
         firstUse = new FirstUse(stream, millis);
-        if (stored.isEmpty() && mayStore) {
+        if (stored.isEmpty()) {
             // The read must not fail for this. The warning only lasts longer after a restart.
             AppendResult _ =
                     RankMarkWriter.append(context, stream, 0, "$ranks-changed", List.of(millis))

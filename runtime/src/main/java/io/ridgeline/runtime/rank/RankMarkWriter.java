@@ -35,7 +35,7 @@ public final class RankMarkWriter {
     private long nextVersion;
     private boolean isWriting;
 
-    /// @param nextVersion the number of stored marks; `Long.MAX_VALUE` to store none
+    /// @param nextVersion the number of stored marks
     RankMarkWriter(NodeContext context, StreamKey stream, long nextVersion) {
         this.context = context;
         this.stream = stream;

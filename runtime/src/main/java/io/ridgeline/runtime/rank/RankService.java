@@ -1,6 +1,5 @@
 package io.ridgeline.runtime.rank;
 
-import io.ridgeline.engine.Protocol;
 import io.ridgeline.runtime.access.Account;
 import io.ridgeline.runtime.access.InternalStreams;
 import io.ridgeline.runtime.call.BlockingCalls;
@@ -86,16 +85,11 @@ public final class RankService {
             History present = history(snapshot);
             StreamKey stream = streamOf(present.text + "\n" + events.identity());
             InternalStreamReader marks = snapshot.of(stream);
-            // Older releases would show the stream to their readers.
-            boolean mayStore =
-                    marks.partitions().getLast().published().logVersion() >= Protocol.SAFE_DELETION;
             if (present.hasLoss) {
-                changes.onLookup(streamOf(present.text), snapshot, mayStore);
+                changes.onLookup(streamOf(present.text), snapshot);
             }
             return new Found(
-                    search.apply(marks),
-                    new RankMarkWriter(
-                            context, stream, mayStore ? marks.nextVersion() : Long.MAX_VALUE));
+                    search.apply(marks), new RankMarkWriter(context, stream, marks.nextVersion()));
         });
     }
 

@@ -3,7 +3,6 @@ package io.ridgeline.runtime.read;
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.v1.GetEventRequest;
 import io.ridgeline.api.v1.GetEventResponse;
-import io.ridgeline.engine.Protocol;
 import io.ridgeline.runtime.read.log.ConfirmedLog;
 import io.ridgeline.runtime.read.position.AncestorErasures;
 import io.ridgeline.runtime.read.position.CallReadIndexes;
@@ -103,13 +102,7 @@ public final class EventLookupReading implements Reading<GetEventResponse> {
     }
 
     private List<String> keysOf(Partition partition, UUID id) {
-        ConfirmedLog log = logOf(partition);
-        // A node of an older release could name all keys only by sending its whole log.
-        return partition.isLogRemote()
-                        && partition.published().logVersion() < Protocol.SAFE_DELETION
-                ? log.event(id).map(found -> found.entry().transaction().partitionKey()).stream()
-                        .toList()
-                : log.keysOfEvent(id);
+        return logOf(partition).keysOfEvent(id);
     }
 
     /// Makes the call wait, in the partitions that it searches, until this replica has all events

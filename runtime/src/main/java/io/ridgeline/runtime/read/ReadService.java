@@ -34,13 +34,11 @@ import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.runtime.thread.EventLoops;
 import io.ridgeline.runtime.wire.EncodedMessage;
 import io.ridgeline.runtime.wire.PrefixParser;
-import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.event.StreamKey;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The entry point for reads. A small thread pool serves any number of calls, because a call that
@@ -65,21 +63,19 @@ public final class ReadService {
     /// @param remoteNodes the coordinators that are asked for read indexes
     /// @param unreadResponses shared by all calls of the node
     /// @param readAhead the memory for the pages that all merges keep
-    /// @param answersFetches tells whether a node runs a release that serves other nodes' reads
     public ReadService(
             NodeContext node,
             ReadSettings settings,
             RemoteNodes remoteNodes,
             UnreadResponses unreadResponses,
-            MemoryShare readAhead,
-            Predicate<NodeId> answersFetches) {
+            MemoryShare readAhead) {
         this.node = node;
         this.settings = settings;
         this.unreadResponses = unreadResponses;
         readIndexes =
                 new ReadIndexes(
                         remoteNodes, ReadIndexes::submit, node.addresses(), settings.timeout());
-        fetcher = new Fetcher(node, readIndexes, answersFetches, settings.timeout());
+        fetcher = new Fetcher(node, readIndexes, settings.timeout());
         names = new KeylessNames(node, this::hasEvents);
         MergeBuffers buffers = new MergeBuffers(readAhead);
         PageReadAhead nextPages =

@@ -1,6 +1,5 @@
 package io.ridgeline.runtime.rebuild;
 
-import io.ridgeline.engine.Protocol;
 import io.ridgeline.engine.context.WantedCopy;
 import io.ridgeline.engine.shard.Shard;
 import io.ridgeline.runtime.cluster.PeerMessageType;
@@ -9,11 +8,9 @@ import io.ridgeline.runtime.context.PeerRequests;
 import io.ridgeline.runtime.rebuild.CopyProtocol.Answer;
 import io.ridgeline.runtime.rebuild.CopyProtocol.ImageRequest;
 import io.ridgeline.runtime.rebuild.CopyProtocol.PartRequest;
-import io.ridgeline.runtime.rebuild.CopyProtocol.Refused;
 import io.ridgeline.runtime.rebuild.CopyProtocol.Request;
 import io.ridgeline.runtime.shard.ShardLoop;
 import io.ridgeline.spi.NodeId;
-import io.ridgeline.spi.ProtocolVersions;
 import io.ridgeline.spi.storage.BucketCopier;
 import io.ridgeline.spi.storage.IncomingCopy;
 import io.ridgeline.spi.storage.StorageException;
@@ -28,7 +25,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Function;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
@@ -66,7 +62,6 @@ public final class BucketCopies {
     /// Completed once the first copy has begun, or no shard waits any more.
     private final CompletableFuture<@Nullable Void> decided = new CompletableFuture<>();
 
-    private volatile Function<NodeId, Optional<ProtocolVersions>> versions = _ -> Optional.empty();
     private volatile @Nullable CopyProgress progress;
 
     /// Answers other nodes from now on.
@@ -99,10 +94,7 @@ public final class BucketCopies {
 
     /// Starts the loops of all buckets. Blocks until their shards have published their replicas, or
     /// a copy has begun.
-    ///
-    /// @param spoken the versions that another node speaks; empty if unknown
-    public void start(List<ShardLoop> loops, Function<NodeId, Optional<ProtocolVersions>> spoken) {
-        versions = spoken;
+    public void start(List<ShardLoop> loops) {
         // Keeps the first job from deciding for those that have not been submitted yet.
         jobs.incrementAndGet();
         for (ShardLoop loop : loops) {
@@ -214,12 +206,6 @@ public final class BucketCopies {
         }
 
         private CompletableFuture<Optional<Answer>> ask(NodeId node, Request request) {
-            Optional<ProtocolVersions> spoken = versions.apply(node);
-            // An earlier release would log the request as malformed.
-            if (spoken.filter(each -> each.max() >= Protocol.BUCKET_COPIES).isEmpty()) {
-                return CompletableFuture.completedFuture(
-                        spoken.map(_ -> new Refused("it runs an earlier release")));
-            }
             return requests.ask(
                             node,
                             BucketCopy.ANSWER_TIMEOUT,

@@ -2,7 +2,6 @@ package io.ridgeline.runtime.retention;
 
 import com.google.protobuf.ByteString;
 import io.ridgeline.api.v1.ErrorCode;
-import io.ridgeline.engine.Protocol;
 import io.ridgeline.engine.request.AppendCondition;
 import io.ridgeline.engine.request.AppendResult;
 import io.ridgeline.engine.request.MetadataStreams;
@@ -44,11 +43,6 @@ final class MetadataWriter {
     private final StreamKey stream;
     private final List<NewEvent> events = new ArrayList<>();
     private @Nullable RuleSet storedRules;
-
-    /// The writes that put limits into force.
-    ///
-    /// @param ofRule the limits of the rule that stands for the metadata; none to remove it
-    private record Enforcement(List<Tag> marks, RetentionLimits ofRule) {}
 
     /// @param append valid, and permitted for the caller as a plain append
     MetadataWriter(
@@ -104,19 +98,15 @@ final class MetadataWriter {
         boolean isSuperseded = stored.filter(event -> event.version() < end - 1).isPresent();
         RetentionLimits limits =
                 isSuperseded ? null : limitsToEnforce(wanted.limits(), previous, history);
-        if (limits != null
-                && stored.filter(event -> LimitTags.limitsIn(event.tags()) == null).isPresent()) {
+        if (limits != null && stored.filter(event -> !enforcesByTag(event)).isPresent()) {
             requireInForce(limits, new MetadataHistory(metadata, end));
             limits = null;
         }
-        Enforcement enforcement =
-                limits == null
-                        ? null
-                        : prepare(
-                                wanted.limits(),
-                                limits,
-                                stored.map(MetadataWriter::marksOf).orElse(List.of()));
-        List<Tag> marks = new ArrayList<>(enforcement == null ? List.of() : enforcement.marks);
+        List<Tag> marks = new ArrayList<>();
+        if (limits != null) {
+            rules.create();
+            marks.addAll(LimitTags.of(limits));
+        }
         if (trims) {
             marks.add(LimitTags.TRUNCATES);
         }
@@ -128,8 +118,8 @@ final class MetadataWriter {
                                         .orElse(marks)),
                         conditions);
         try {
-            if (enforcement != null) {
-                rules.update(set -> set.withMetadata(stream, enforcement.ofRule));
+            if (limits != null) {
+                rules.update(set -> set.withoutRuleFromMetadata(stream));
             }
             if (trims) {
                 submit(
@@ -193,7 +183,7 @@ final class MetadataWriter {
                     "stream \"%s\" has a rule of retention with other limits; see 'ridgeline retention list'"
                             .formatted(stream.stream()));
         }
-        if (!edit.needsEnforcing(caller.mayTrim(), rules.isUpgraded(snapshot))) {
+        if (!edit.needsEnforcing(caller.mayTrim())) {
             return null;
         }
         caller.requireTrimmer();
@@ -222,40 +212,9 @@ final class MetadataWriter {
         }
     }
 
-    /// {@return the limits of the rule that has the same effect as enforced metadata}
-    private RetentionLimits asRule(MetadataLimits enforced) {
-        StreamLimits own = MetadataLimits.inForce(List.of(enforced).iterator(), null);
-        return own == null
-                ? RetentionLimits.NONE
-                : StreamLimits.apply(own, storedRules().forEngine().limitsOf(stream.stream()));
-    }
-
-    /// Fails before the append if the rules would refuse the limits.
-    ///
-    /// @param storedMarks those of an earlier attempt
-    private Enforcement prepare(
-            RetentionLimits declared, RetentionLimits limits, List<Tag> storedMarks) {
-        List<Tag> marks = new ArrayList<>(LimitTags.of(limits));
-        RetentionLimits ofRule = RetentionLimits.NONE;
-        // Nodes of the release before log version 7 would not see a tag, and apply a prefix's rule
-        // instead.
-        if (!rules.isUpgraded(snapshot) || storedMarks.contains(LimitTags.NEEDS_RULE)) {
-            ofRule = asRule(new MetadataLimits(declared, limits));
-            requireRulePossible(ofRule);
-            if (!limits.keepsAll()) {
-                marks.add(LimitTags.NEEDS_RULE);
-            }
-        }
-        rules.create();
-        return new Enforcement(marks, ofRule);
-    }
-
-    private void requireRulePossible(RetentionLimits limits) {
-        if (!stream.partitionKey().equals(stream.stream())) {
-            throw rules.upgradeRequired(Protocol.SAFE_DELETION);
-        }
-        RuleSet _ =
-                storedRules().requireRoomFor(storedRules().withMetadata(stream, limits), caller);
+    private static boolean enforcesByTag(Events stored) {
+        return LimitTags.limitsIn(stored.tags()) != null
+                && !stored.tags().contains(LimitTags.NEEDS_RULE);
     }
 
     private static List<Tag> marksOf(Events stored) {

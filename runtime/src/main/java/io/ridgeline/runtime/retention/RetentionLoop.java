@@ -2,7 +2,6 @@ package io.ridgeline.runtime.retention;
 
 import io.ridgeline.engine.retention.Enforcer;
 import io.ridgeline.engine.retention.RetentionClock;
-import io.ridgeline.engine.retention.RetentionLimits;
 import io.ridgeline.engine.retention.TrimPlanner.HeldEvent;
 import io.ridgeline.runtime.call.UnaryResponses;
 import io.ridgeline.runtime.config.RidgelineConfig;
@@ -259,7 +258,7 @@ public final class RetentionLoop {
     private void removeRulesOfDeletedStreams(RuleSet all, ReadSnapshot snapshot) {
         for (StreamKey stream : all.forEngine().fromMetadata().keySet()) {
             if (snapshot.of(stream).firstVersion() == Trim.DELETED) {
-                rules.update(latest -> latest.withMetadata(stream, RetentionLimits.NONE));
+                rules.update(latest -> latest.withoutRuleFromMetadata(stream));
             }
         }
     }

@@ -24,7 +24,6 @@ import io.ridgeline.runtime.config.RidgelineConfig;
 import io.ridgeline.runtime.context.AgreedTime;
 import io.ridgeline.runtime.context.NodeContext;
 import io.ridgeline.runtime.group.GroupService;
-import io.ridgeline.runtime.read.InternalScans;
 import io.ridgeline.runtime.read.ReadService;
 import io.ridgeline.runtime.read.ReadSnapshot;
 import io.ridgeline.runtime.refusal.RefusedException;
@@ -141,9 +140,6 @@ public final class RetentionService {
         requireAccess(given, caller);
         Deadline previewEnd = request.getDryRun() ? CallDeadlines.halfway(PREVIEW_TIME_MAX) : null;
         return calls.run(() -> {
-            // Nodes of earlier releases would show the rules to readers, and cannot read in order
-            // either.
-            long _ = new InternalScans(reads).lastOrdinal();
             RetentionRule rule = withBeginning(given, caller);
             return change(
                     rule,

@@ -93,22 +93,20 @@ record RuleSet(List<RetentionRuleStatus> all) {
                 rule.getFromMetadata() && rule.getWholeName());
     }
 
-    /// {@return these rules with one that stands for the metadata of a stream, or without it if
-    /// there are no limits} An operator's rule stays.
-    RuleSet withMetadata(StreamKey stream, RetentionLimits limits) {
+    /// {@return these rules without one that an old release has made for the metadata of a stream}
+    /// An operator's rule stays.
+    RuleSet withoutRuleFromMetadata(StreamKey stream) {
         RetentionRule rule =
                 RetentionRule.newBuilder()
                         .setPrefix(stream.stream())
                         .setWholeName(true)
                         .setFromMetadata(true)
-                        .setMaxAgeSeconds(limits.maxAgeSeconds())
-                        .setMaxCount(limits.maxCount())
                         .build();
         if (!stream.partitionKey().equals(stream.stream())
                 || find(rule).filter(present -> !present.getFromMetadata()).isPresent()) {
             return this;
         }
-        return limits.keepsAll() ? without(rule) : with(rule);
+        return without(rule);
     }
 
     /// {@return the same rules, which look at all their events again}

@@ -4,11 +4,8 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.v1.ListRetentionRulesResponse;
 import io.ridgeline.api.v1.RetentionRuleStatus;
-import io.ridgeline.engine.Protocol;
-import io.ridgeline.engine.request.AppendResult;
 import io.ridgeline.engine.retention.Enforcer;
 import io.ridgeline.runtime.access.InternalStreams;
-import io.ridgeline.runtime.append.AppendRefusals;
 import io.ridgeline.runtime.context.NodeContext;
 import io.ridgeline.runtime.read.InternalEvent;
 import io.ridgeline.runtime.read.InternalStreamReader;
@@ -74,21 +71,6 @@ final class RuleStore {
 
     Partition partition() {
         return settings.partition();
-    }
-
-    /// {@return whether no node can go back to a release before log version 7}
-    boolean isUpgraded(ReadSnapshot snapshot) {
-        return logVersion(snapshot) >= Protocol.SAFE_DELETION;
-    }
-
-    /// {@return the error for a change that needs a later log version}
-    RefusedException upgradeRequired(int logVersion) {
-        AppendResult result = new AppendResult.UpgradeRequired(partition().id(), logVersion);
-        return new RefusedException(AppendRefusals.of(result, context.addresses()));
-    }
-
-    private static int logVersion(ReadSnapshot snapshot) {
-        return snapshot.of(KEY).partitions().getLast().published().logVersion();
     }
 
     Stored read(ReadSnapshot snapshot) {
@@ -166,10 +148,6 @@ final class RuleStore {
 
     /// Ensures that there is a record. Without one, no node looks for events to delete.
     void create() {
-        if (logVersion(new ReadSnapshot(reads)) < Protocol.COMMIT_TIMES) {
-            // Nodes of earlier releases would show the record to readers.
-            throw upgradeRequired(Protocol.COMMIT_TIMES);
-        }
         repeat(before -> before.nextVersion > 0 || append(settings, 0, before.rules, before.stamp));
     }
 
@@ -200,21 +178,19 @@ final class RuleStore {
                 decode(progress.head(snapshot.of(progress.key())).last()).progress());
     }
 
-    /// Stores progress, unless a node of an earlier release could show it to readers.
     void saveProgress(Map<Long, Enforcer.Progress> byId) {
         ReadSnapshot snapshot = new ReadSnapshot(reads);
-        if (isUpgraded(snapshot)) {
-            RuleSet ids =
-                    new RuleSet(
-                            byId.keySet().stream()
-                                    .map(id -> RetentionRuleStatus.newBuilder().setId(id).build())
-                                    .toList());
-            append(
-                    progress,
-                    snapshot.of(progress.key()).nextVersion(),
-                    ids.withProgress(byId),
-                    Stamp.NONE);
-        }
+
+        RuleSet ids =
+                new RuleSet(
+                        byId.keySet().stream()
+                                .map(id -> RetentionRuleStatus.newBuilder().setId(id).build())
+                                .toList());
+        append(
+                progress,
+                snapshot.of(progress.key()).nextVersion(),
+                ids.withProgress(byId),
+                Stamp.NONE);
     }
 
     private static boolean append(Register register, long version, RuleSet rules, Stamp stamp) {

@@ -1,10 +1,7 @@
 package io.ridgeline.runtime.timer;
 
 import io.ridgeline.api.v1.ErrorCode;
-import io.ridgeline.engine.Protocol;
-import io.ridgeline.engine.request.AppendResult;
 import io.ridgeline.runtime.access.InternalStreams;
-import io.ridgeline.runtime.append.AppendRefusals;
 import io.ridgeline.runtime.context.NodeContext;
 import io.ridgeline.runtime.read.InternalEvent;
 import io.ridgeline.runtime.read.InternalStreamReader;
@@ -42,14 +39,6 @@ final class Resumptions {
 
     void append(ReadSnapshot snapshot, Resumption next) {
         InternalStreamReader records = snapshot.of(KEY);
-        if (records.partitions().getLast().published().logVersion() < Protocol.TIMERS) {
-            // Nodes of earlier releases would show the record to readers.
-            throw new RefusedException(
-                    AppendRefusals.of(
-                            new AppendResult.UpgradeRequired(
-                                    register.partition().id(), Protocol.TIMERS),
-                            register.context().addresses()));
-        }
         ByteBuffer data = ByteBuffer.allocate(Long.BYTES).putLong(0, next.ordinal());
         if (!register.append(records.nextVersion(), TYPE, data, next.stamp())) {
             throw new RefusedException(Refusal.overloaded("concurrent resumptions of timers", 100));

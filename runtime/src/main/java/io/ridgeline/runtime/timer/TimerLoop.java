@@ -1,6 +1,5 @@
 package io.ridgeline.runtime.timer;
 
-import io.ridgeline.engine.Protocol;
 import io.ridgeline.engine.request.AppendResult;
 import io.ridgeline.engine.retention.RetentionClock;
 import io.ridgeline.engine.state.PartitionView;
@@ -259,8 +258,7 @@ public final class TimerLoop {
                 && state.readable()
                 && state.watermark().epoch() == state.epoch()
                 && state.end() == null
-                && !state.isRestoring()
-                && state.logVersion() >= Protocol.TIMERS;
+                && !state.isRestoring();
     }
 
     private boolean step(

@@ -201,21 +201,6 @@ class AccessControlTest {
     }
 
     @Test
-    void exemptionsAreWarnings() {
-        assertThat(
-                        AccessControl.of(
-                                        config(
-                                                Map.of(
-                                                        "ridgeline.auth.allow",
-                                                        "weak-keys, cross-origin")))
-                                .warnings())
-                .hasSize(2)
-                .allMatch(warning -> warning.contains("ridgeline.auth.allow="));
-        assertThatThrownBy(() -> config(Map.of("ridgeline.auth.allow", "weak")))
-                .hasMessageContaining("weak-keys, encryption-keys");
-    }
-
-    @Test
     void certificatesAreIgnoredWithoutAnAuthorityForClients() throws IOException {
         Path file =
                 Files.writeString(

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
-import io.ridgeline.runtime.config.Exemption;
 import io.ridgeline.runtime.config.RidgelineConfig;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -114,7 +113,6 @@ class JwtVerifierTest {
         verifier =
                 new JwtVerifier(
                         auth.jwt(),
-                        Exemption.of(auth),
                         keys,
                         subject ->
                                 subject.equals("system:serviceaccount:shop:orders")
@@ -258,10 +256,6 @@ class JwtVerifierTest {
         configure("jwt.groups-claim", "realm_access/roles");
         hasRoles(other);
         hasRoles(mapped);
-
-        configure("jwt.groups-claim", "realm_access/roles", "allow", "fallback-groups");
-        hasRoles(other, Role.ADMIN);
-        hasRoles(mapped, Role.ADMIN);
     }
 
     @Test
@@ -381,21 +375,23 @@ class JwtVerifierTest {
     }
 
     @Test
-    void aWeakKeyNeedsAnExemption() {
+    void aWeakKeyIsRefused() {
         PublicJsonWebKey weak = generate(() -> RsaJwkGenerator.generateJwk(1024));
         publish(weak);
-        needs("weak-keys", signed(claims(), "RS256", weak.getPrivateKey(), weak.getKeyId()));
+        isDenied(
+                signed(claims(), "RS256", weak.getPrivateKey(), weak.getKeyId()),
+                "fewer than 2048 bits");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"\"use\": \"enc\"", "\"key_ops\": [\"wrapKey\"]"})
-    void aKeyForEncryptionNeedsAnExemption(String field) {
+    void aKeyForEncryptionIsRefused(String field) {
         publish(keySet(RSA).replace("[{", "[{" + field + ","));
-        needs("encryption-keys", token(_ -> {}));
+        isDenied(token(_ -> {}), "published for encryption");
     }
 
     @Test
-    void aLogoutTokenNeedsAnExemption() throws JoseException {
+    void aLogoutTokenIsRefused() throws JoseException {
         hasRoles(withType("at+JWT"), Role.WRITER);
         isDenied(
                 token(claims ->
@@ -405,7 +401,7 @@ class JwtVerifierTest {
                                         "http://schemas.openid.net/event/backchannel-logout",
                                         Map.of()))),
                 "its type");
-        needs("any-token-type", withType("logout+jwt"));
+        isDenied(withType("logout+jwt"), "its type");
     }
 
     private static String withType(String type) throws JoseException {
@@ -415,12 +411,6 @@ class JwtVerifierTest {
         signature.setHeader("typ", type);
         signature.setKey(RSA.getPrivateKey());
         return signature.getCompactSerialization();
-    }
-
-    private void needs(String exemption, String token) {
-        isDenied(token, "set ridgeline.auth.allow=" + exemption);
-        configure("allow", exemption);
-        hasRoles(token, Role.WRITER);
     }
 
     @ParameterizedTest

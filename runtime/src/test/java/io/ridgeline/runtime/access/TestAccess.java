@@ -13,7 +13,6 @@ public final class TestAccess {
                 new User("tenant", Set.of(Role.TRIMMER), List.of(prefix)),
                 "",
                 new SharedKeys(List.of(), false),
-                false,
                 (_, _) -> {});
     }
 }

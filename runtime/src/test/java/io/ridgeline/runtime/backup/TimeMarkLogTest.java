@@ -6,12 +6,15 @@ import io.ridgeline.api.v1.ListTimeMarksRequest;
 import io.ridgeline.api.v1.TimeMark;
 import io.ridgeline.api.v1.TimeMarkPage;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
+import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,39 +27,48 @@ class TimeMarkLogTest {
     }
 
     @Test
-    void theOldestFilesAreDeleted() throws IOException {
-        for (int time = 1; time <= 9; time++) {
-            open(CLUSTER).append(List.of(mark(time)));
-        }
+    void marksAreReadFromATimeOnAcrossFiles() throws IOException {
+        Files.write(folder.resolve("2"), records(5, 6, 7, 8));
+        Files.write(folder.resolve("10"), records(9));
+
         assertThat(read(CLUSTER, 0)).containsExactly(mark(5), mark(6), mark(7), mark(8), mark(9));
         assertThat(read(CLUSTER, 8)).containsExactly(mark(8), mark(9));
     }
 
     @Test
     void damagedAndTornRecordsCostNoOthers() throws IOException {
-        open(CLUSTER).append(List.of(mark(1), mark(2), mark(3)));
-        byte[] bytes = Files.readAllBytes(folder.resolve("1"));
+        byte[] bytes = records(1, 2, 3);
         bytes[20] ^= 1;
         Files.write(folder.resolve("1"), Arrays.copyOf(bytes, bytes.length - 5));
-        open(CLUSTER).append(List.of(mark(4)));
-        assertThat(read(CLUSTER, 0)).containsExactly(mark(2), mark(4));
+
+        assertThat(read(CLUSTER, 0)).containsExactly(mark(2));
     }
 
     @Test
     void marksOfAnotherClusterAreIgnored() throws IOException {
-        open(CLUSTER).append(List.of(mark(1)));
+        Files.write(folder.resolve("1"), records(1));
+
         assertThat(read(new UUID(3, 4), 0)).isEmpty();
     }
 
-    private TimeMarkLog open(UUID cluster) {
-        return new TimeMarkLog(folder, cluster, 4 * TimeMarkLog.RECORD_BYTES, 2);
+    private static byte[] records(long... times) {
+        ByteBuffer out = ByteBuffer.allocate(times.length * TimeMarkLog.RECORD_BYTES);
+        for (long time : times) {
+            int start = out.position();
+            out.putLong(time).putInt(3).putInt(16).putLong(10 * time).putLong(-1);
+            CRC32C crc = new CRC32C();
+            crc.update(CLUSTER.toString().getBytes(StandardCharsets.UTF_8));
+            crc.update(out.array(), start, out.position() - start);
+            out.putInt((int) crc.getValue());
+        }
+        return out.array();
     }
 
     private List<TimeMark> read(UUID cluster, long fromMillis) throws IOException {
         List<TimeMark> marks = new ArrayList<>();
         var request = ListTimeMarksRequest.newBuilder().setFromMillis(fromMillis);
         do {
-            TimeMarkPage page = open(cluster).read(request.build());
+            TimeMarkPage page = new TimeMarkLog(folder, cluster).read(request.build());
             marks.addAll(page.getMarksList());
             request.setPageToken(page.getNextPageToken());
         } while (request.getPageToken() != 0);

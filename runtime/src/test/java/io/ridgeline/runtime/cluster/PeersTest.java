@@ -479,15 +479,14 @@ class PeersTest {
                                 + "00"
                                 + "07");
         assertThat(Hello.decode(encoded)).isEqualTo(hello("a", founding, null));
-        assertThat(Hello.exchangesUsers(encoded)).isTrue();
-        assertThat(Hello.answersProbes(encoded)).isTrue();
+        assertThat(Hello.knowsNewTypes(encoded)).isTrue();
 
         // Other releases end after the versions, after the start of the receiver, or after the
         // layout.
         for (int missing : List.of(10, 2, 1)) {
             ByteBuffer shorter = ByteBuffer.wrap(bytes, 0, bytes.length - missing);
             assertThat(Hello.decode(shorter)).isEqualTo(hello("a", founding, null));
-            assertThat(Hello.exchangesUsers(shorter)).isFalse();
+            assertThat(Hello.knowsNewTypes(shorter)).isFalse();
         }
     }
 

@@ -147,41 +147,7 @@ class NodeConfigurationTest {
     }
 
     @Test
-    void retiredKeysAreIgnoredWithOneWarningThatNamesTheirReplacement() {
-        NodeConfiguration configuration =
-                of(
-                        Map.of("ridgeline.limits.queued-appends", "65536"),
-                        Map.of("RIDGELINE_LIMITS_QUEUED_BYTES", "48M"));
-        assertThat(configuration.warnings())
-                .containsExactly(
-                        "ignoring the retired ridgeline.limits.queued-appends (conf/test.properties)"
-                                + " and ridgeline.limits.queued-bytes (RIDGELINE_LIMITS_QUEUED_BYTES):"
-                                + " waiting appends are limited by a share of the heap, which"
-                                + " RIDGELINE_HEAP sets; remove the setting");
-        assertThat(configuration.settings()).isEqualTo(of(Map.of(), Map.of()).settings());
-    }
-
-    @Test
-    void everyRetiredKeyIsAcceptedFromEverySource() {
-        for (String key : RetiredKeys.replacements().keySet()) {
-            String variable = NodeConfiguration.environmentVariable(key);
-            NodeConfiguration fromCommandLine =
-                    NodeConfiguration.of(
-                            new SmallRyeConfigBuilder()
-                                    .withSources(
-                                            new PropertiesConfigSource(
-                                                    Map.of(key, "1"), "command line", 400))
-                                    .build(),
-                            Map.of());
-            assertThat(fromCommandLine.warnings()).singleElement().asString().contains(key);
-            assertThat(of(Map.of(key, "1"), Map.of()).warnings()).hasSize(1);
-            assertThat(of(Map.of(), Map.of(variable, "1")).warnings()).hasSize(1);
-            assertThat(of(Map.of(key, "1"), Map.of(variable, "1")).warnings()).hasSize(1);
-        }
-    }
-
-    @Test
-    void thereIsNoWarningWithoutARetiredKey() {
+    void theDefaultsCauseNoWarning() {
         assertThat(of(Map.of("ridgeline.port", "1"), Map.of()).warnings()).isEmpty();
     }
 

@@ -13,7 +13,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ridgeline.api.v1.ChangeLayoutRequest;
 import io.ridgeline.api.v1.SplitPartition;
-import io.ridgeline.engine.Protocol;
 import io.ridgeline.engine.lineage.Lineage;
 import io.ridgeline.engine.lineage.SlotSet;
 import io.ridgeline.runtime.cluster.ClusterLayout;
@@ -140,19 +139,12 @@ class SplitPlannerTest {
     }
 
     @Test
-    void aSplitNeedsTheLogOfItsParentAndAFinishedUpgrade() {
+    void aSplitNeedsTheLogOfItsParent() {
         SplitPartition request = split(0).getSplitPartition();
         ClusterRecord record = TestLayouts.record(4, 8, 3, _ -> "");
 
         assertThatThrownBy(() -> new SplitPlanner(FOUR, record, _ -> 0).split(request))
                 .hasMessageContaining("no node reports the log");
-        assertThatThrownBy(() ->
-                        new SplitPlanner(
-                                        FOUR,
-                                        record,
-                                        id -> id.value() == 5 ? Protocol.LOCKS : Protocol.SPLITS)
-                                .split(request))
-                .hasMessageContaining("upgrade finish");
     }
 
     @Test

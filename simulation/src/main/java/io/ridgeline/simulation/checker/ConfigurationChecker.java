@@ -48,7 +48,8 @@ final class ConfigurationChecker {
         }
         for (Member member : Configuration.decode(entry.payload()).members()) {
             int spoken = everSpoken.getOrDefault(member.node(), 0);
-            if (configuration.logVersion() > before.logVersion()
+            // An old log is raised to the oldest supported version without waiting (V4).
+            if (configuration.logVersion() > Math.max(before.logVersion(), Protocol.VERSIONS.min())
                     && configuration.logVersion() > spoken) {
                 throw new Violation(
                         "all members can read the log",
@@ -65,7 +66,7 @@ final class ConfigurationChecker {
 
     /// A trim is appended on some node, after a configuration.
     void onTrim(PartitionId partition, @Nullable LogTreeConfiguration configuration) {
-        if (configuration == null || configuration.logVersion() < Protocol.TRIMS) {
+        if (configuration == null || configuration.logVersion() < Protocol.VERSIONS.min()) {
             throw new Violation(
                     "all members can read the log",
                     "partition %s has a trim after %s".formatted(partition, configuration));

@@ -41,8 +41,6 @@ public final class OrderedReaders {
             if (seconds == SECONDS_MAX) {
                 throw new Violation("ordered readers see every event", readers.toString());
             }
-            // A log of an older version closes nothing (O12).
-            cluster.finishUpgrades();
             liveness.runUntil(cluster.queue().now() + SECOND);
         }
     }

@@ -1,6 +1,5 @@
 package io.ridgeline.simulation.cluster;
 
-import io.ridgeline.engine.Protocol;
 import io.ridgeline.engine.request.AppendResult;
 import io.ridgeline.engine.request.ReadIndexRequest;
 import io.ridgeline.engine.request.ReadIndexResult;
@@ -362,9 +361,7 @@ public final class LivenessChecker {
             @Nullable PartitionStatus status = shard == null ? null : shard.status().get(partition);
             if (status == null
                     || !status.voter()
-                    || (adapts
-                            && status.quorum().reduction() != QuorumInUse.Reduction.NONE
-                            && status.logVersion() >= Protocol.MEMBERSHIP_CHANGES)
+                    || (adapts && status.quorum().reduction() != QuorumInUse.Reduction.NONE)
                     || status.role() == Role.STOPPED
                     || status.damagedEntries() > 0) {
                 return false;

@@ -64,7 +64,7 @@ final class PluginStorage implements NodeStorage {
         FileStorage opened = FileStorage.open(disk, OPTIONS, id, random::uuid);
         storage = opened;
         ObservedBucket observed = new ObservedBucket(node, opened.bucket(0), checker, synced);
-        observed.allowFormatsOf(Protocol.SAFE_DELETION);
+        observed.allowFormatsOf(Protocol.VERSIONS.min());
         bucket = observed;
         blankReplicas = 0;
         for (PartitionId partition : observed.partitions()) {

@@ -1,6 +1,5 @@
 package io.ridgeline.simulation.cluster;
 
-import io.ridgeline.engine.Protocol;
 import io.ridgeline.engine.command.AdminCommand;
 import io.ridgeline.engine.context.EngineEvent;
 import io.ridgeline.engine.context.Ports;
@@ -424,7 +423,7 @@ public final class SimCluster {
                         plan.adaptation(),
                         limits(),
                         timings(),
-                        node.versions(previousVersion()));
+                        node.versions());
         checker.onStarted(incarnation, settings.versions());
         dataLoss.onOpened(node, bucket);
         log(node, () -> "starts as incarnation " + incarnation);
@@ -435,14 +434,6 @@ public final class SimCluster {
                 random.split("shard", node.index() * 1_000 + node.generation()),
                 node.newClock(),
                 node.ceiling().saved());
-    }
-
-    /// {@return the highest log version of the previous release} It lacks a feature of this run.
-    private int previousVersion() {
-        if (plan.hasQueries()) {
-            return Protocol.TRIMS - 1;
-        }
-        return plan.hasOrderedReaders() ? Protocol.COMMIT_TIMES - 1 : Protocol.VERSIONS.min();
     }
 
     /// Kills a process.
@@ -482,16 +473,6 @@ public final class SimCluster {
     /// Sends an operator's command to a node.
     public void command(SimNode node, AdminCommand command) {
         node.submit((shard, now) -> shard.onCommand(command, now));
-    }
-
-    /// Asks all coordinators to finish their upgrades, as `ridgeline upgrade finish` does.
-    public void finishUpgrades() {
-        for (PartitionId partition : partitions()) {
-            SimNode coordinator = coordinatorOf(partition);
-            if (coordinator != null) {
-                command(coordinator, new AdminCommand.FinishUpgrade(partition, _ -> {}));
-            }
-        }
     }
 
     void log(SimNode node, Supplier<String> text) {

@@ -81,7 +81,7 @@ public final class SimNode {
 
     private boolean storageFailed;
     private boolean maintenanceDue;
-    private boolean runsPreviousRelease;
+    private ProtocolVersions versions = Protocol.VERSIONS;
 
     SimNode(
             int index,
@@ -143,19 +143,23 @@ public final class SimNode {
 
     /// Installs the previous release, or the newest one, for the next process.
     public void install(boolean previousRelease) {
-        runsPreviousRelease = previousRelease;
+        int previous = Protocol.VERSIONS.min();
+        versions = previousRelease ? new ProtocolVersions(previous, previous) : Protocol.VERSIONS;
+    }
+
+    /// Installs a stand-in for an old release, which writes logs of one version. It does not refuse
+    /// the features that the version lacks.
+    public void installOld(int logVersion) {
+        versions = new ProtocolVersions(logVersion, logVersion);
     }
 
     boolean runsPreviousRelease() {
-        return runsPreviousRelease;
+        return !versions.equals(Protocol.VERSIONS);
     }
 
     /// {@return the log versions that the installed release speaks}
-    ///
-    /// @param previous the highest version of the previous release
-    ProtocolVersions versions(int previous) {
-        ProtocolVersions newest = Protocol.VERSIONS;
-        return runsPreviousRelease ? new ProtocolVersions(newest.min(), previous) : newest;
+    ProtocolVersions versions() {
+        return versions;
     }
 
     /// {@return the shard of the running process, or null}

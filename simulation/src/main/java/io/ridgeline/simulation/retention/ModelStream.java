@@ -61,7 +61,7 @@ final class ModelStream {
                         last,
                         MetadataLimits.inForce(metadata.reversed().iterator(), null),
                         rule);
-        boolean isEnforced = edit.needsEnforcing(true, true);
+        boolean isEnforced = edit.needsEnforcing(true);
         metadata.add(new MetadataLimits(last, isEnforced ? edit.wanted() : null));
         if (own == null
                 && rule != null

@@ -75,7 +75,6 @@ public final class RequiredCoverage {
                     "transaction.Failed",
                     "answer.QueryConflict",
                     "answer.StreamDeleted",
-                    "answer.UpgradeRequired",
                     "answer.EventIdConflict",
                     "answer.NotCoordinator",
                     "answer.QuorumUnavailable",

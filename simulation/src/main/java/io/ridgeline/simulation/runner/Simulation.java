@@ -142,7 +142,6 @@ public final class Simulation {
         }
         if (plan.hasErasures()) {
             new EraserClient(cluster, requests).start(plan.faultNanos());
-            cluster.queue().repeat(10, () -> SECOND / 2, cluster::finishUpgrades);
         }
         GroupWorkload groups = plan.hasGroups() ? GroupWorkload.start(cluster) : null;
         faults.schedule();
@@ -166,10 +165,8 @@ public final class Simulation {
         if (groups != null) {
             liveness.requireChildren();
             liveness.requireWrites(cluster.nodes().stream().map(SimNode::index).toList());
-            groups.requireEverythingHandled(() -> {
-                cluster.finishUpgrades();
-                liveness.runUntil(cluster.queue().now() + SECOND);
-            });
+            groups.requireEverythingHandled(
+                    () -> liveness.runUntil(cluster.queue().now() + SECOND));
         }
         finish(cluster, liveness, requests, subscribers);
         keys.requireEverythingRead(liveness);

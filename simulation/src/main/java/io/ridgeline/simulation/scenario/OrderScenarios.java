@@ -4,6 +4,7 @@ import static io.ridgeline.simulation.scenario.ScenarioDriver.FOREVER;
 import static io.ridgeline.simulation.scenario.ScenarioDriver.PARTITION;
 import static io.ridgeline.simulation.scenario.ScenarioDriver.require;
 
+import io.ridgeline.engine.Protocol;
 import io.ridgeline.engine.message.FromCoordinator.HorizonRequest;
 import io.ridgeline.engine.message.FromCoordinator.ReplicateWrite;
 import io.ridgeline.engine.message.NodeMessage;
@@ -308,13 +309,16 @@ final class OrderScenarios {
 
     private static void upgrade(ScenarioDriver driver) {
         List<SimNode> nodes = driver.cluster().nodes();
-        nodes.forEach(node -> node.install(true));
+        nodes.forEach(node -> node.installOld(Protocol.COMMIT_TIMES - 1));
         driver.orderedReaders().start(0);
         SimNode coordinator = driver.startAll();
         driver.run(0.5);
         coordinator.requestClosing(coordinator.clock().now());
         driver.run(0.1);
         driver.appendAcknowledged(coordinator);
+        OldLogScenarios.stopAndUpgrade(driver);
+        driver.startAll();
+        OldLogScenarios.appendAfterTakeover(driver);
     }
 
     // ---- steps ----

@@ -78,11 +78,6 @@ final class QueryScenarios {
                         QueryScenarios::discardedTrim,
                         "TRIM_COUNTS_WHEN_CONFIRMED"),
                 scenario(
-                        "X4: a trim during an upgrade",
-                        QueryScenarios::trimDuringUpgrade,
-                        "TRIM_NEEDS_LOG_VERSION",
-                        "FORWARD_NEEDS_VERSION"),
-                scenario(
                         "X5: a replica catches up with purged events",
                         QueryScenarios::purgedCatchUp,
                         "PURGED_IS_HIDDEN"),
@@ -251,18 +246,6 @@ final class QueryScenarios {
         expect(AppendResult.QueryConflict.class, next, firstEvent());
         driver.heal();
         requireEverywhere(1);
-    }
-
-    private void trimDuringUpgrade() {
-        driver.cluster().nodes().forEach(node -> node.install(node.index() == 0));
-        driver.startAll();
-        driver.run(1);
-        driver.forceTakeover(driver.node(0));
-        driver.run(1);
-        expect(AppendResult.UpgradeRequired.class, driver.node(1), firstEvent());
-        driver.crash(driver.node(0));
-        driver.run(3);
-        expect(AppendResult.UpgradeRequired.class, driver.awaitCoordinator(), trim(0));
     }
 
     /// Nodes 0 and 2 purge. Node 1 copies their log, and must not serve an event whose content is

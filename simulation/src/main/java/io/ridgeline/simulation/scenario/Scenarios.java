@@ -11,6 +11,7 @@ public final class Scenarios {
     public static List<Scenario> all() {
         List<Scenario> all = new ArrayList<>(DataLossScenarios.all());
         all.addAll(CopiedDataScenarios.all());
+        all.addAll(OldLogScenarios.all());
         all.addAll(BucketCopyScenarios.all());
         all.addAll(TakeoverScenarios.all());
         all.addAll(MessageScenarios.all());

@@ -327,8 +327,6 @@ public final class TimerRun {
 
     private void finish() {
         IntStream.range(0, nodes.size()).forEach(node -> setError(node, 0));
-        // A log that was founded beside the previous release refuses timers and splits until then.
-        cluster.queue().repeat(60, () -> SECOND, cluster::finishUpgrades);
         liveness.requireChildren();
         liveness.requireWrites(cluster.nodes().stream().map(SimNode::index).toList());
         liveness.runUntil(cluster.queue().now() + 10 * SECOND);

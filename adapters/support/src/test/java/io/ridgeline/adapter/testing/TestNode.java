@@ -3,10 +3,13 @@ package io.ridgeline.adapter.testing;
 import io.ridgeline.adapter.local.LocalRidgeline;
 import io.ridgeline.testkit.TestStore;
 import java.nio.file.Path;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// A single node in this JVM, or in a process with `-Dit.processes`.
 public final class TestNode implements AutoCloseable {
+    private static final String CONVERT_OLD_DATA = "ridgeline.upgrade.convert-old-data";
+
     private final String servers;
     private final Runnable stop;
 
@@ -20,10 +23,15 @@ public final class TestNode implements AutoCloseable {
     /// @param folder has its data; null for a temporary one
     public static TestNode start(@Nullable Path folder) {
         if (Boolean.getBoolean("it.processes")) {
-            LocalRidgeline process = LocalRidgeline.builder().folder(folder).start();
+            LocalRidgeline process =
+                    LocalRidgeline.builder()
+                            .folder(folder)
+                            .settings(Map.of(CONVERT_OLD_DATA, "true"))
+                            .start();
             return new TestNode(process.servers(), process::close);
         }
-        TestStore store = TestStore.builder().folder(folder).start();
+        TestStore store =
+                TestStore.builder().folder(folder).setting(CONVERT_OLD_DATA, "true").start();
         return new TestNode(store.servers(), store::close);
     }
 

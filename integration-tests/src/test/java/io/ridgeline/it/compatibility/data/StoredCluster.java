@@ -29,7 +29,10 @@ import org.jspecify.annotations.Nullable;
 
 /// The nodes of this build, on the data in an archive of `compatibility/data/record`.
 final class StoredCluster implements AutoCloseable {
+    static final String CONVERT_OLD_DATA = "ridgeline.upgrade.convert-old-data";
+
     private final Path folder;
+    private final boolean isOld;
     private @Nullable TestDatabase database;
     private @Nullable LocalCluster cluster;
     private @Nullable Node single;
@@ -39,6 +42,7 @@ final class StoredCluster implements AutoCloseable {
     /// @param archive relative to `compatibility/data`
     StoredCluster(Path archive) {
         folder = TestEnvironment.folder(StoredDataIT.class, archive.toString());
+        isOld = isOld(archive);
         TestEnvironment.unpack(archives().resolve(archive), folder);
     }
 
@@ -57,9 +61,10 @@ final class StoredCluster implements AutoCloseable {
         }
     }
 
-    /// {@return whether the logs in an archive have at least version 7 without an upgrade}
-    static boolean hasLogVersion7(Path archive) {
-        return Stream.of("96c591a", "7dbcdf86", "7dbb59c2").noneMatch(archive::startsWith);
+    /// {@return whether an archive is from before release 0.5.0, so that it needs a conversion}
+    static boolean isOld(Path archive) {
+        return Stream.of("96c591a", "7dbcdf86", "7dbb59c2", "c31541f1")
+                .anyMatch(archive::startsWith);
     }
 
     Path folder() {
@@ -84,22 +89,31 @@ final class StoredCluster implements AutoCloseable {
         return has(file) ? lines(file).getFirst() : "";
     }
 
+    /// {@return the three nodes of the archive, which are not started yet}
+    LocalCluster threeNodes() throws IOException {
+        for (String node : List.of("n1", "n2", "n3")) {
+            Path home = folder.resolve(node);
+            Files.move(
+                    home.resolve("data/transport-libp2p/identity.key"),
+                    home.resolve("identity.key"));
+            Files.move(
+                    home.resolve("data"),
+                    Files.createDirectory(home.resolve("disk")).resolve("data"));
+        }
+        cluster = LocalCluster.of(folder, 3, this::withConsent);
+        return cluster;
+    }
+
+    private Node.Launcher withConsent(Node.Launcher launcher) {
+        return withRecordedSettings(launcher).with(CONVERT_OLD_DATA, Boolean.toString(isOld));
+    }
+
     void start() throws IOException, SQLException {
         if (has("n2")) {
-            for (String node : List.of("n1", "n2", "n3")) {
-                Path home = folder.resolve(node);
-                Files.move(
-                        home.resolve("data/transport-libp2p/identity.key"),
-                        home.resolve("identity.key"));
-                Files.move(
-                        home.resolve("data"),
-                        Files.createDirectory(home.resolve("disk")).resolve("data"));
-            }
-            cluster = LocalCluster.of(folder, 3, StoredCluster::withRecordedSettings);
-            cluster.start();
+            threeNodes().start();
             return;
         }
-        Node.Launcher launcher = withRecordedSettings(Node.on(folder.resolve("n1/data")));
+        Node.Launcher launcher = withConsent(Node.on(folder.resolve("n1/data")));
         if (has("users.properties")) {
             launcher.with("ridgeline.auth.users", folder.resolve("users.properties").toString());
         }

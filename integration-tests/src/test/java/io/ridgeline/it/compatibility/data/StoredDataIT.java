@@ -98,7 +98,7 @@ class StoredDataIT {
                 if (stored.has("export.jsonl")) {
                     checkImports(stored, archive.startsWith("96c591a"));
                 }
-                checkWrites(client, StoredCluster.hasLogVersion7(archive));
+                checkWrites(client);
                 checkNewGroup(client);
             }
         }
@@ -299,9 +299,7 @@ class StoredDataIT {
     }
 
     /// Appends before and after finishing the upgrade, and then compares the replicas.
-    ///
-    /// @param hasSnapshots whether the release can erase snapshots
-    private static void checkWrites(RidgelineClient client, boolean hasSnapshots) {
+    private static void checkWrites(RidgelineClient client) {
         RecordedEvent old = read(client, Source.stream("account-1")).getFirst();
         EventData again =
                 EventData.json(old.type(), old.dataText())
@@ -311,9 +309,7 @@ class StoredDataIT {
         assertThat(client.append("account-1").event(again).send().isDuplicate()).isTrue();
 
         appendToEachStream(client);
-        assertThat(storesSnapshots(client))
-                .as("before the upgrade is finished")
-                .isEqualTo(hasSnapshots);
+        assertThat(storesSnapshots(client)).as("before the upgrade is finished").isTrue();
         assertThat(client.operations().finishUpgrade()).isEmpty();
         await().atMost(PATIENCE).until(() -> client.operations().upgradeStatus().isFinished());
         assertThat(storesSnapshots(client)).isTrue();

@@ -9,7 +9,6 @@ import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.Expect;
 import io.ridgeline.client.GroupMember;
 import io.ridgeline.client.Position;
-import io.ridgeline.client.RetentionRule;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.RidgelineException;
 import io.ridgeline.client.Source;
@@ -50,7 +49,7 @@ class StoredDeletionsIT {
                 await().atMost(PATIENCE).until(() -> client.erasures().receipt().isFinished());
                 checkUsers(stored);
                 checkEncryptedBackups(stored);
-                removeANewLimit(client, StoredCluster.hasLogVersion7(archive));
+                removeANewLimit(client);
 
                 checkLimits(client);
                 assertThat(client.operations().finishUpgrade()).isEmpty();
@@ -96,15 +95,10 @@ class StoredDeletionsIT {
         }
     }
 
-    /// Before log version 7, a limit has a rule, and must end with that. From then on, it is in the
-    /// metadata alone.
-    private static void removeANewLimit(RidgelineClient client, boolean hasLogVersion7) {
+    private static void removeANewLimit(RidgelineClient client) {
         client.retention().setMetadata("released", "", "{\"$maxCount\":1}", Expect.noStream());
-        if (hasLogVersion7) {
-            client.retention().setMetadata("released", "", "{}", Expect.version(0));
-        } else {
-            client.retention().remove(RetentionRule.ofStream("released"));
-        }
+
+        client.retention().setMetadata("released", "", "{}", Expect.version(0));
         client.append("released").event("Noted", "{}").send();
     }
 

@@ -204,14 +204,6 @@ public record UserCommands(
                     ErrorCode.COMMAND_REFUSED,
                     "logins are off, so anybody could change the users; create the first admin with 'ridgeline user add NAME --role admin' on each host, and set ridgeline.auth.users");
         }
-        for (NodeId node : connected) {
-            if (replica.isOutdated(node)) {
-                throw RefusedException.of(
-                        ErrorCode.UPGRADE_REQUIRED,
-                        "node %s runs a release that would not learn of the change; upgrade it, or edit the file with the users on each host"
-                                .formatted(node));
-            }
-        }
     }
 
     private int majority() {

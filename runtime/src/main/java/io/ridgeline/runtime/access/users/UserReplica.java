@@ -53,9 +53,6 @@ public final class UserReplica implements AutoCloseable {
     /// The connected peers that understand the messages.
     private final Set<NodeId> peers = ConcurrentHashMap.newKeySet();
 
-    /// The peers whose last hello came from a release that does not.
-    private final Set<NodeId> outdated = ConcurrentHashMap.newKeySet();
-
     /// The nodes whose changes this one has learned since its start, or that cannot have any.
     private final Set<NodeId> heard = ConcurrentHashMap.newKeySet();
 
@@ -113,18 +110,9 @@ public final class UserReplica implements AutoCloseable {
     }
 
     /// A peer has introduced itself.
-    ///
-    /// @param understands whether its release knows the messages
-    public void onHello(NodeId peer, boolean understands) {
-        if (understands) {
-            outdated.remove(peer);
-            peers.add(peer);
-            thread.schedule(Duration.ZERO, () -> send(peer, 0, 0, false, false));
-        } else {
-            outdated.add(peer);
-            onDisconnected(peer);
-            onHeard(peer);
-        }
+    public void onHello(NodeId peer) {
+        peers.add(peer);
+        thread.schedule(Duration.ZERO, () -> send(peer, 0, 0, false, false));
     }
 
     /// There is no connection to a peer any more.
@@ -246,11 +234,6 @@ public final class UserReplica implements AutoCloseable {
             }
             hasWarned = true;
         }
-    }
-
-    /// {@return whether a peer runs a release that does not know the messages}
-    boolean isOutdated(NodeId peer) {
-        return outdated.contains(peer);
     }
 
     /// Exchanges the users with the peers, and blocks until enough have saved the same as this

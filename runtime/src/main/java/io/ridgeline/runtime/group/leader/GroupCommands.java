@@ -152,9 +152,7 @@ final class GroupCommands {
                     leader.groups().values().stream().filter(this::isAccessible).count(),
                     GroupLeader.GROUPS_MAX - leader.groups().size());
         }
-        if (wanted.isByEvent() && !GroupStream.hasFinishedUpgrade(statuses.context())) {
-            throw GroupRefusals.unfinishedUpgrade(create.getGroup(), "a group by event");
-        } else if (wanted.definition().getFilter().getStreamPrefixesList().stream()
+        if (wanted.definition().getFilter().getStreamPrefixesList().stream()
                         .anyMatch(Prefixes::hasAnyTenant)
                 && GroupStream.logVersion(statuses.context()) < Protocol.ANY_TENANT) {
             throw GroupRefusals.unfinishedUpgrade(create.getGroup(), "a prefix for all tenants");

@@ -1,7 +1,6 @@
 package io.ridgeline.runtime.group.leader;
 
 import io.ridgeline.api.v1.ErrorCode;
-import io.ridgeline.engine.Protocol;
 import io.ridgeline.engine.group.leader.GroupLeader;
 import io.ridgeline.engine.group.leader.GroupLog;
 import io.ridgeline.runtime.access.InternalStreams;
@@ -59,11 +58,6 @@ final class GroupStream {
         register = new Register(context, KEY, CONTENT_TYPE, UNKNOWN);
         this.reads = reads;
         this.history = history;
-    }
-
-    /// {@return whether the stream may have records that the last release cannot read}
-    static boolean hasFinishedUpgrade(NodeContext context) {
-        return logVersion(context) >= Protocol.SAFE_DELETION;
     }
 
     static int logVersion(NodeContext context) {

@@ -93,11 +93,6 @@ public final class LeaderLink {
         return loop;
     }
 
-    /// {@return whether no node runs an earlier release any more}
-    public boolean hasFinishedUpgrade() {
-        return GroupStream.hasFinishedUpgrade(context);
-    }
-
     /// {@return whether every possible leader knows the requests of a protocol version} Blocks at a
     /// node without a replica, which has to ask.
     public boolean speaks(int version) {

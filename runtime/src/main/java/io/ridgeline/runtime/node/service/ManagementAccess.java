@@ -4,7 +4,6 @@ import io.ridgeline.runtime.access.AccessControl;
 import io.ridgeline.runtime.access.AccessRefusals;
 import io.ridgeline.runtime.access.Authentication;
 import io.ridgeline.runtime.access.Credentials;
-import io.ridgeline.runtime.config.Exemption;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.ext.web.Router;
@@ -42,14 +41,9 @@ final class ManagementAccess {
         // Quarkus lets pages of any origin read the answers. Only a token shows that such a page
         // has the right to.
         if (request.getHeader(HttpHeaders.ORIGIN) != null
-                && !(access.isEnabled() && !credentials.token().isEmpty())
-                && !access.allows(Exemption.CROSS_ORIGIN)) {
+                && !(access.isEnabled() && !credentials.token().isEmpty())) {
             context.response().headers().remove(HttpHeaders.ACCESS_CONTROL_ALLOW_ORIGIN);
-            deny(
-                    context,
-                    FORBIDDEN,
-                    "pages of other origins need a token for this port"
-                            + Exemption.CROSS_ORIGIN.hint());
+            deny(context, FORBIDDEN, "pages of other origins need a token for this port");
             return;
         }
         switch (access.authenticate(credentials)) {

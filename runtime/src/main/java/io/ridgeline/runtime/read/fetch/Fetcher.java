@@ -38,7 +38,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// Chooses the replicas from which this node fetches partitions, and follows their states while
@@ -64,7 +63,6 @@ public final class Fetcher implements LocalPartitions.Replicas {
     private static final long AVOID_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final NodeContext context;
-    private final Predicate<NodeId> canServe;
     private final Duration readTimeout;
     private final ViewPublisher publisher;
     private final PeerRequests<ByteReader> requests;
@@ -72,15 +70,10 @@ public final class Fetcher implements LocalPartitions.Replicas {
     private final Set<FetchedPartition> followed = ConcurrentHashMap.newKeySet();
     private final Map<NodeId, Long> silentAt = new ConcurrentHashMap<>();
 
-    /// @param canServe tells whether a node runs a release that answers fetches
     /// @param readTimeout the time for which a page is awaited
-    public Fetcher(
-            NodeContext context,
-            ReadIndexes readIndexes,
-            Predicate<NodeId> canServe,
-            Duration readTimeout) {
+    public Fetcher(NodeContext context, ReadIndexes readIndexes, Duration readTimeout) {
+
         this.context = context;
-        this.canServe = canServe;
         this.readTimeout = readTimeout;
         publisher = new ViewPublisher(context);
         FetchServer server = new FetchServer(context, readIndexes, publisher);
@@ -209,7 +202,7 @@ public final class Fetcher implements LocalPartitions.Replicas {
                         partition.replicas().stream())
                 .flatMap(Function.identity())
                 .distinct()
-                .filter(node -> !node.equals(context.self()) && canServe.test(node))
+                .filter(node -> !node.equals(context.self()))
                 .sorted(Comparator.comparing(silentAt::containsKey))
                 .toList();
     }

@@ -1,6 +1,5 @@
 package io.ridgeline.runtime.read.fetch;
 
-import io.ridgeline.engine.Protocol;
 import io.ridgeline.engine.message.QueryCodec;
 import io.ridgeline.runtime.read.fetch.FetchCodec.Kind;
 import io.ridgeline.spi.codec.ByteReader;
@@ -99,10 +98,7 @@ record RemoteLogReader(FetchedPartition partition, Fetcher fetcher) implements L
 
     @Override
     public List<String> keysOfEvent(UUID id, long lastIndex) {
-        // Until the upgrade is finished, the other node may not know this request.
-        return partition.published().logVersion() < Protocol.SAFE_DELETION
-                ? LogReader.super.keysOfEvent(id, lastIndex)
-                : ask(Kind.EVENT_KEYS, lastIndex, out -> out.uuid(id)).strings();
+        return ask(Kind.EVENT_KEYS, lastIndex, out -> out.uuid(id)).strings();
     }
 
     private Optional<EventLocation> lookUp(@Nullable String partitionKey, UUID id, long lastIndex) {

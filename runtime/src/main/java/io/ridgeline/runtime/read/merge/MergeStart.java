@@ -1,13 +1,9 @@
 package io.ridgeline.runtime.read.merge;
 
-import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.v1.OrderStart;
 import io.ridgeline.api.v1.Position;
-import io.ridgeline.engine.Protocol;
 import io.ridgeline.engine.order.MergeRange;
-import io.ridgeline.engine.state.PartitionView;
 import io.ridgeline.runtime.read.position.Positions;
-import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.spi.PartitionId;
@@ -33,12 +29,10 @@ public record MergeStart(MergeRange range, SortedMap<PartitionId, Long> sequence
 
     /// {@return the start of a request}
     ///
-    /// @throws RefusedException if it is invalid, or if the partitions do not have the order yet
+    /// @throws RefusedException if it is invalid
     public static MergeStart of(
             Request request, Collection<Partition> selected, Positions positions) {
-        if (request.ordered()) {
-            selected.forEach(MergeStart::requireCommitTimes);
-        }
+
         boolean isForward = request.direction() == Direction.FORWARD;
         String field = request.prefix() + "after";
         Position after = request.after();
@@ -96,22 +90,5 @@ public record MergeStart(MergeRange range, SortedMap<PartitionId, Long> sequence
     /// {@return the last event to leave out in a partition; −1 for none}
     public long sequenceOf(Partition partition) {
         return sequences.getOrDefault(partition.id(), -1L);
-    }
-
-    /// A log of an older version closes no time (O12).
-    private static void requireCommitTimes(Partition partition) {
-        PartitionView state = partition.published();
-        if (state.lacksCommitTimes()) {
-            throw new RefusedException(
-                    Refusal.of(
-                                    ErrorCode.UPGRADE_REQUIRED,
-                                    "the cluster order needs log version %d, but partition %s has version %d; upgrade all nodes, and run 'ridgeline upgrade finish'"
-                                            .formatted(
-                                                    Protocol.COMMIT_TIMES,
-                                                    partition.id(),
-                                                    state.logVersion()))
-                            .in(partition.id())
-                            .with("version", Protocol.COMMIT_TIMES));
-        }
     }
 }

@@ -1,7 +1,6 @@
 package io.ridgeline.runtime.read.position;
 
 import io.ridgeline.engine.lineage.PartitionEnd;
-import io.ridgeline.engine.state.PartitionView;
 import io.ridgeline.runtime.context.NodeContext;
 import io.ridgeline.runtime.read.log.ConfirmedLog;
 import io.ridgeline.runtime.refusal.PartitionRefusals;
@@ -131,20 +130,11 @@ public final class LocalPartitions {
                     PartitionRefusals.notReplica(
                             partition.id(), partition.replicas(), context.addresses());
             throw new RefusedException(
-                    replicas.equals(Replicas.HERE) || hasOldLogs()
-                            ? refusal
-                            : refusal.with("unreachable", true));
+                    replicas.equals(Replicas.HERE) ? refusal : refusal.with("unreachable", true));
         } else if (partition.published().isRestoring()) {
             throw new RefusedException(ReadRefusals.restoring(partition.id()));
         }
         return partition;
-    }
-
-    /// {@return whether other nodes may run a release that does not answer fetches}
-    private boolean hasOldLogs() {
-        return table().all().stream()
-                .map(Partition::published)
-                .anyMatch(PartitionView::lacksCommitTimes);
     }
 
     /// {@return the last sequence of a parent, whose end this node must know}

@@ -166,13 +166,6 @@ class MergeStartTest {
         assertThat(afterRestore.extent().lastSequence()).isEqualTo(9);
     }
 
-    @Test
-    void theOrderIsRefusedUntilTheLogHasCommitTimes() {
-        publish(Protocol.COMMIT_TIMES - 1, null);
-
-        assertRefused(ErrorCode.UPGRADE_REQUIRED, () -> resume(QuietLoop.CLUSTER, 0, -1));
-    }
-
     private PartitionSource orderedSource(boolean isRestored) {
         PartitionSource source =
                 new PartitionSource(PartitionCursor.after(partition, null, -1)) {
