@@ -33,7 +33,6 @@ class CommandsTest {
 
     CommandsTest() {
         FakeServer.cluster(List.of(server), List.of(Set.of(0, 1, 2, 3)));
-        server.offerOrder();
     }
 
     @AfterEach

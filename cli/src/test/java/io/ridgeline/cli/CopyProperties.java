@@ -121,8 +121,6 @@ class CopyProperties {
         try (FakeServer from = new FakeServer(new InMemoryEventStore(), "from");
                 FakeServer to = new FakeServer(new InMemoryEventStore(), "to")) {
             fill(from, new SplittableRandom(seed));
-            from.offerOrder();
-            to.offerOrder();
             CommandRun read =
                     CommandRun.of(from.address(), "", Set.of(), "read", "--all", "--json");
             assertThat(read.exit()).as(read.err()).isZero();

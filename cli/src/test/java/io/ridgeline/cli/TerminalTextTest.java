@@ -27,7 +27,6 @@ class TerminalTextTest {
 
     @Test
     void eventsCannotControlATerminalAndAreExportedExactly() {
-        server.offerOrder();
         run(
                 "",
                 Set.of(),

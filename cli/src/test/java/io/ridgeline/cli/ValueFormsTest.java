@@ -38,7 +38,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -237,11 +236,6 @@ class ValueFormsTest {
     private final FakeServer server = new FakeServer(store, "n1");
 
     @TempDir Path folder;
-
-    @BeforeEach
-    void offerOrder() {
-        server.offerOrder();
-    }
 
     @AfterEach
     void close() {

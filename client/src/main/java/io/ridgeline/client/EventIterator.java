@@ -6,13 +6,11 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.ridgeline.api.v1.PartitionPosition;
 import io.ridgeline.api.v1.ReadResponse;
 import io.ridgeline.api.v1.RemovedEvent;
-import io.ridgeline.api.v1.SubscribeFrame.PartitionEnded;
 import io.ridgeline.api.wire.MalformedProtoException;
 import io.ridgeline.api.wire.ProtoReader;
 import io.ridgeline.client.internal.Cursor;
 import io.ridgeline.client.internal.FailureException;
 import io.ridgeline.client.internal.Feed;
-import io.ridgeline.client.internal.OrderedFeed;
 import io.ridgeline.client.internal.OrderedPlace;
 import io.ridgeline.client.internal.QueriedPlaces;
 import java.util.Iterator;
@@ -131,10 +129,6 @@ public final class EventIterator implements Iterator<RecordedEvent>, AutoCloseab
                     onRemoved(RemovedEvent.parseFrom(current.bytes()));
                     continue;
                 }
-                if (field == ReadResponse.ENDED_FIELD_NUMBER) {
-                    cursor.ends().add(PartitionEnded.parseFrom(current.bytes()));
-                    continue;
-                }
                 if (field != EVENTS_FIELD_NUMBER) {
                     current.skip();
                     continue;
@@ -178,7 +172,7 @@ public final class EventIterator implements Iterator<RecordedEvent>, AutoCloseab
             rest.skip();
         }
         order.onMessageEnd(
-                OrderedFeed.checkpointOf(bytes, ReadResponse.OPAQUE_CHECKPOINT_FIELD_NUMBER));
+                OrderedPlace.checkpointOf(bytes, ReadResponse.OPAQUE_CHECKPOINT_FIELD_NUMBER));
     }
 
     /// {@return a checkpoint from which an [ordered][Read#ordered] read can continue after the last

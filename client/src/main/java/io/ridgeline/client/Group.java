@@ -300,7 +300,7 @@ public final class Group {
     ///
     /// @throws RidgelineException if it exists with another mode, source or filter
     public GroupChange create() {
-        return create(create.build(), NodeSelector.any(feeds.nodes(), false));
+        return create(create.build(), NodeSelector.any(feeds.nodes()));
     }
 
     /// Creates the group without joining it, and fails if it already exists. Blocks. Of several

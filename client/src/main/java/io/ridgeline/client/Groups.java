@@ -295,8 +295,7 @@ public final class Groups {
     }
 
     private <Q, R> R change(MethodDescriptor<Q, R> method, Q request) {
-        return RidgelineClient.await(
-                calls.command(method, request, NodeSelector.any(nodes, false)));
+        return RidgelineClient.await(calls.command(method, request, NodeSelector.any(nodes)));
     }
 
     /// A second execution could skip another event, or replay events again.

@@ -24,7 +24,6 @@ import java.time.Instant;
 import java.util.EnumSet;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.Spliterator;
 import java.util.Spliterators;
 import java.util.function.Function;
@@ -318,8 +317,8 @@ public final class Read {
                         cursor,
                         new Feed.Request() {
                             @Override
-                            public Message of(SortedSet<Integer> partitions) {
-                                return request(cursor, self[0].remaining(), partitions);
+                            public Message next() {
+                                return request(cursor, self[0].remaining());
                             }
 
                             @Override
@@ -375,7 +374,7 @@ public final class Read {
                         > 0;
     }
 
-    private Message request(Cursor cursor, long remaining, SortedSet<Integer> partitions) {
+    private Message request(Cursor cursor, long remaining) {
         Direction direction = backward ? Direction.BACKWARD : Direction.FORWARD;
         Long next = cursor.next();
         Position visible = consistency == Consistency.SESSION ? visible() : Position.START;
@@ -436,8 +435,7 @@ public final class Read {
                 ReadAllRequest.newBuilder()
                         .setFilter(filter)
                         .setConsistency(consistency)
-                        .setVisible(PositionCodec.encode(visible))
-                        .addAllPartitions(partitions);
+                        .setVisible(PositionCodec.encode(visible));
         OrderedPlace order = cursor.order();
         request.setOrdered(order != null && order.isGuaranteed());
         if (order != null) {
@@ -447,10 +445,7 @@ public final class Read {
             request.setAfter(PositionCodec.encode(cursor.position()));
         }
         if (remaining >= 0) {
-            // Without checkpoints, it takes two events to recognize a node that ignores the
-            // direction.
-            request.setLimit(
-                    order == null || order.isGuaranteed() ? remaining : Math.max(remaining, 2));
+            request.setLimit(remaining);
         }
         return request.build();
     }

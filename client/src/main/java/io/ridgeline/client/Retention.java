@@ -163,7 +163,7 @@ public final class Retention {
 
     private <Q, R> R command(MethodDescriptor<Q, R> method, Q request) {
         return RidgelineException.await(
-                calls.command(method, request, NodeSelector.any(nodes, false)),
+                calls.command(method, request, NodeSelector.any(nodes)),
                 Failure.of(ErrorCode.CANCELLED, Outcome.UNKNOWN, "interrupted while waiting"));
     }
 }

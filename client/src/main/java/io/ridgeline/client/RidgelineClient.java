@@ -174,7 +174,7 @@ public final class RidgelineClient implements AutoCloseable {
         SessionPosition session = new SessionPosition(cluster, refresher::notePartition);
         this.feeds =
                 new FeedFactory(nodes, options, unaryCalls, refresher, session, new Receivers());
-        this.lookup = new EventLookup(loop, unaryCalls, nodes, refresher, options, session);
+        this.lookup = new EventLookup(unaryCalls, nodes, refresher, session);
         InFlightLimit limit =
                 new InFlightLimit(options.inFlightBytesMax(), options.inFlightCountMax());
         this.dispatcher = new AppendDispatcher(loop, nodes, refresher, options, limit, session);
@@ -513,7 +513,7 @@ public final class RidgelineClient implements AutoCloseable {
                         unaryCalls.call(
                                 AdminGrpc.getGetStatusMethod(),
                                 GetStatusRequest.getDefaultInstance(),
-                                NodeSelector.any(nodes, false)));
+                                NodeSelector.any(nodes)));
         nodes.learn(status);
         return NodeStatus.of(status);
     }
@@ -738,7 +738,6 @@ public final class RidgelineClient implements AutoCloseable {
         private boolean failFastAtFirst;
         private long inFlightBytesMax = 64L * 1024 * 1024;
         private int inFlightCountMax = 65_536;
-        private Duration rebalancing = Duration.ofSeconds(5);
         private String userAgent = "ridgeline-java";
         private boolean correlates;
         private @Nullable MetadataProvider provider;
@@ -810,13 +809,6 @@ public final class RidgelineClient implements AutoCloseable {
         /// @param count above zero
         public Builder inFlightCountMax(int count) {
             inFlightCountMax = count;
-            return this;
-        }
-
-        /// Sets the interval at which a subscription to all partitions tries to rebalance after a
-        /// node was lost. Up to as much again is added at random.
-        Builder rebalancing(Duration pause) {
-            rebalancing = pause;
             return this;
         }
 
@@ -926,7 +918,6 @@ public final class RidgelineClient implements AutoCloseable {
                             () -> always || (atFirst && cluster.id() == null),
                             inFlightBytesMax,
                             inFlightCountMax,
-                            rebalancing,
                             userAgent,
                             ConnectionSecurity.of(tls, authority, trusted, certificate, key, token),
                             correlates,

@@ -193,7 +193,7 @@ public final class Schemas {
 
     private <Q, R> R change(MethodDescriptor<Q, R> method, Q request) {
         return RidgelineException.await(
-                calls.command(method, request, NodeSelector.any(nodes, false)),
+                calls.command(method, request, NodeSelector.any(nodes)),
                 Failure.of(ErrorCode.CANCELLED, Outcome.UNKNOWN, "interrupted while waiting"));
     }
 }

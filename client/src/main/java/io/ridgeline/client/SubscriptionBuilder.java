@@ -18,7 +18,6 @@ import io.ridgeline.client.internal.Utf8;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
-import java.util.SortedSet;
 import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -313,8 +312,8 @@ public final class SubscriptionBuilder {
         Feed.Request requests =
                 new Feed.Request() {
                     @Override
-                    public Message of(SortedSet<Integer> partitions) {
-                        return request(cursor, partitions);
+                    public Message next() {
+                        return request(cursor);
                     }
 
                     @Override
@@ -399,7 +398,7 @@ public final class SubscriptionBuilder {
         }
     }
 
-    private Message request(Cursor cursor, SortedSet<Integer> partitions) {
+    private Message request(Cursor cursor) {
         SubscribeRequest.Builder request =
                 SubscribeRequest.newBuilder()
                         .setName(name)
@@ -456,13 +455,11 @@ public final class SubscriptionBuilder {
                 all.setEnd(end);
             }
         } else {
-            AllSource.Builder all =
-                    AllSource.newBuilder().setOrdered(false).addAllPartitions(partitions);
-            boolean placed =
-                    partitions.isEmpty()
-                            ? cursor.isAnchored()
-                            : partitions.stream().allMatch(cursor::knows);
-            request.setAll(placed ? all.setAfter(PositionCodec.encode(seen)) : all.setEnd(end));
+            AllSource.Builder all = AllSource.newBuilder().setOrdered(false);
+            request.setAll(
+                    cursor.isAnchored()
+                            ? all.setAfter(PositionCodec.encode(seen))
+                            : all.setEnd(end));
         }
         return request.build();
     }

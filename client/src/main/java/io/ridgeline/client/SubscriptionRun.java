@@ -6,10 +6,8 @@ import io.ridgeline.api.v1.SubscribeFrame;
 import io.ridgeline.api.wire.MalformedProtoException;
 import io.ridgeline.api.wire.ProtoReader;
 import io.ridgeline.client.internal.Cursor;
-import io.ridgeline.client.internal.Failure;
 import io.ridgeline.client.internal.FailureException;
 import io.ridgeline.client.internal.Feed;
-import io.ridgeline.client.internal.OrderedFeed;
 import io.ridgeline.client.internal.OrderedPlace;
 import io.ridgeline.client.internal.PositionCodec;
 import java.time.Duration;
@@ -148,20 +146,12 @@ final class SubscriptionRun {
                             new ProtoReader(bytes, reader.position(), reader.position() + length));
             moveCheckpoint(
                     isWhole
-                            ? OrderedFeed.checkpointOf(
+                            ? OrderedPlace.checkpointOf(
                                     bytes, SubscribeFrame.OPAQUE_CHECKPOINT_FIELD_NUMBER)
                             : "");
             return remaining > 0;
         }
         SubscribeFrame frame = SubscribeFrame.parseFrom(ByteString.copyFrom(bytes));
-        if (reportsTrimmed && !frame.getReportsTrimmed()) {
-            // Each call begins with such a frame, so no event has passed unchecked.
-            throw Failure.of(
-                            ErrorCode.UPGRADE_REQUIRED,
-                            Outcome.NOTHING_HAPPENED,
-                            "the node runs a release that does not report trimmed events to subscriptions; upgrade all nodes")
-                    .toException();
-        }
         moveCheckpoint(frame.getOpaqueCheckpoint());
         if (frame.getCheckpoint().getAfterGap() || frame.getCaughtUp().getAfterGap()) {
             cursor.expectGap();
@@ -177,8 +167,7 @@ final class SubscriptionRun {
             }
             case CAUGHT_UP -> {
                 cursor.accept(PositionCodec.decode(frame.getCaughtUp().getPosition()));
-                boolean all = feed.caughtUp();
-                if (movesPosition() && all) {
+                if (movesPosition()) {
                     handler.onCaughtUp(position);
                 }
                 yield true;
@@ -216,7 +205,7 @@ final class SubscriptionRun {
 
     /// @return whether the subscription continues with the children
     private boolean onEnded(SubscribeFrame.PartitionEnded ended) {
-        cursor.ends().add(ended);
+
         if (!(cursor.source instanceof Source.OnePartition)) {
             return true;
         }

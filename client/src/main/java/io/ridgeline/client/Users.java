@@ -149,7 +149,7 @@ public final class Users {
 
     private <Q> UserChange change(MethodDescriptor<Q, UserChange> method, Q request) {
         return RidgelineException.await(
-                calls.command(method, request, NodeSelector.any(nodes, false)),
+                calls.command(method, request, NodeSelector.any(nodes)),
                 Failure.of(ErrorCode.CANCELLED, Outcome.UNKNOWN, "interrupted while waiting"));
     }
 }

@@ -167,9 +167,9 @@ class ClusterOrderTest {
     }
 
     @Nested
-    class WithOlderNodes {
+    class TheOrder {
         @Test
-        void eventsHaveAnOrdinalByPartitionAndNoTime() {
+        void isByPartitionForEventsWithoutACommitTime() {
             byte[] bytes =
                     io.ridgeline.api.v1.RecordedEvent.newBuilder()
                             .setPartition(3)
@@ -182,28 +182,7 @@ class ClusterOrderTest {
         }
 
         @Test
-        void theOrderIsRefusedIfTheyLackPartitions() {
-            assertFails(ErrorCode.UPGRADE_REQUIRED, () -> read(Read::ordered));
-        }
-
-        @Test
-        void theOrderIsRefusedIfTheyIgnoreIt() {
-            FakeServer.cluster(servers, List.of(Set.of(0, 1, 2, 3), Set.of(0, 1, 2, 3)));
-            assertFails(ErrorCode.UPGRADE_REQUIRED, () -> read(Read::backward));
-            assertFails(
-                    ErrorCode.UPGRADE_REQUIRED, () -> read(it -> it.backward().local().limit(1)));
-            assertFails(
-                    ErrorCode.UPGRADE_REQUIRED,
-                    () -> read(it -> it.ordered().after(client.end(Source.all()))));
-            assertThat(client.subscribe(Source.all()).ordered().start(seen).done())
-                    .failsWithin(Duration.ofSeconds(10))
-                    .withThrowableThat()
-                    .withMessageContaining("upgrade all nodes");
-            assertThat(seen.data).isEmpty();
-        }
-
-        @Test
-        void otherSourcesAreOrderedAnyway() {
+        void holdsForOtherSourcesAnyway() {
             assertThat(client.read(Source.stream("s4")).ordered().first()).isPresent();
             assertThatIllegalStateException()
                     .isThrownBy(() -> client.read(Source.stream("s4")).afterOrdinal(0));
@@ -212,21 +191,11 @@ class ClusterOrderTest {
 
     @Nested
     class ARead {
-        ARead() {
-            servers.forEach(FakeServer::offerOrder);
-        }
 
         @Test
         void isMergedByOneNodeWithoutAskingForTheOrder() {
             assertThat(read(it -> it)).isEqualTo(ALL);
             assertThat(first.readAlls()).containsExactly(List.of());
-        }
-
-        @Test
-        void withoutTheOrderIsSpreadIfNoNodeReachesAllPartitions() {
-            first.unreadable(2);
-            second.unreadable(0);
-            assertThat(read(Read::unordered)).containsExactlyInAnyOrderElementsOf(ALL);
         }
 
         @Test
@@ -304,9 +273,6 @@ class ClusterOrderTest {
 
     @Nested
     class ASubscription {
-        ASubscription() {
-            servers.forEach(FakeServer::offerOrder);
-        }
 
         @Test
         void resumesAtAnotherNodeWhereItsEndWas() {
@@ -381,11 +347,6 @@ class ClusterOrderTest {
                         @Override
                         public byte @Nullable [] next() {
                             return null;
-                        }
-
-                        @Override
-                        public boolean caughtUp() {
-                            return true;
                         }
 
                         @Override

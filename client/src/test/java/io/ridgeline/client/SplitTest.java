@@ -23,7 +23,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /// Reads across splits and merges. Unless a test moves them, no server holds all partitions, and
-/// children are on other servers than some of their parents, so the client must keep the order.
+/// children are on other servers than some of their parents.
 class SplitTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final List<String> STREAMS =
@@ -150,28 +150,6 @@ class SplitTest {
     }
 
     @Test
-    void theChildOfAMergeWaitsForItsSecondParent() {
-        appendRound();
-        store.merge(0, 1);
-        appendRound();
-        servers.get(1).unreadable(1);
-        try (Subscription subscription =
-                client.subscribe(Source.all()).unordered().start(recorder)) {
-            int others = store.size() - store.partition(1).size() - store.partition(4).size();
-            recorder.awaitEvents(others);
-            int refusals = servers.get(1).subscriptions();
-            await().atMost(PATIENCE).until(() -> servers.get(1).subscriptions() > refusals + 1);
-            assertThat(recorder.events).hasSize(others);
-            assertThat(recorder.checkpoints).isEmpty();
-            assertThat(subscription.position().partitions()).doesNotContainKey(4);
-
-            servers.get(1).unreadable(-1);
-            recorder.awaitCaughtUp();
-            assertVersions(recorder.events, 0, 1);
-        }
-    }
-
-    @Test
     void aSubscriptionFromTheEndGetsNewChildrenFromTheirStart() {
         appendRound();
         try (Subscription subscription =
@@ -190,23 +168,6 @@ class SplitTest {
         changeThreeTimes();
         try (Subscription subscription =
                 client.subscribe(Source.all()).unordered().fromEnd().start(recorder)) {
-            recorder.awaitCaughtUp();
-            assertThat(readAll(subscription.position())).isEmpty();
-            appendRound();
-            recorder.awaitEvents(STREAMS.size());
-            assertVersions(recorder.events, 3, 3);
-        }
-    }
-
-    @Test
-    void aSubscriptionFromTheEndGetsNoOldEventsOfChildrenThatTheRoutingLacks() {
-        client.partitions();
-        servers.forEach(FakeServer::freezeRouting);
-        changeThreeTimes();
-        try (Subscription subscription =
-                client.subscribe(Source.all()).unordered().fromEnd().start(recorder)) {
-            await().atMost(PATIENCE).until(() -> servers.get(0).subscriptions() > 0);
-            servers.forEach(FakeServer::thawRouting);
             recorder.awaitCaughtUp();
             assertThat(readAll(subscription.position())).isEmpty();
             appendRound();
@@ -237,15 +198,15 @@ class SplitTest {
         store.split(0);
         appendRound();
         client.partitions();
-        FakeServer lagging = servers.get(1);
-        lagging.unreadable(4, ErrorCode.NOT_FOUND);
+        servers.forEach(it -> it.unreadable(4, ErrorCode.NOT_FOUND));
         CompletableFuture<Long> child =
                 CompletableFuture.supplyAsync(
                         () -> client.read(Source.partition(4)).stream().count());
         try (Subscription subscription =
                 client.subscribe(Source.all()).unordered().start(recorder)) {
-            await().atMost(PATIENCE).until(() -> lagging.subscriptions() > 3);
-            lagging.unreadable(-1);
+            await().atMost(PATIENCE)
+                    .until(() -> servers.stream().allMatch(it -> it.subscriptions() > 1));
+            servers.forEach(it -> it.unreadable(-1));
             recorder.awaitCaughtUp();
             assertVersions(recorder.events, 0, 0);
             assertThat(subscription.done()).isNotDone();

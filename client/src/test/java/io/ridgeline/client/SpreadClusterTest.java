@@ -10,7 +10,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -24,6 +23,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Uses four servers with the same store of four partitions. Server `i` has all partitions except
 /// `i`.
@@ -90,49 +91,72 @@ class SpreadClusterTest {
         assertThat(copy).hasSize(count);
     }
 
+    private static List<String> readAll(RidgelineClient reader) {
+        try (Stream<RecordedEvent> events = reader.read(Source.all()).unordered().stream()) {
+            return events.map(SpreadClusterTest::place).toList();
+        }
+    }
+
+    private RidgelineClient impatient() {
+        return RidgelineClient.builder()
+                .servers(servers.get(0).address())
+                .timeout(Duration.ofSeconds(3))
+                .readTimeout(Duration.ofSeconds(3))
+                .build();
+    }
+
     private static String big() {
         return "\"" + "x".repeat(200_000) + "\"";
     }
 
-    /// {@return a server that currently reads a share of the partitions}
-    private FakeServer busy() {
-        return servers.stream()
-                .filter(it ->
-                        Stream.concat(it.readAlls().stream(), it.subscribedTo().stream())
-                                .anyMatch(partitions -> !partitions.isEmpty()))
-                .findFirst()
-                .orElseThrow();
-    }
-
     @Nested
     class AReadOfAllPartitions {
+
         @Test
-        void requestsAnEqualShareFromEachNode() {
-            append(400, "1");
-            try (Stream<RecordedEvent> events = client.read(Source.all()).unordered().stream()) {
-                assertComplete(events.map(SpreadClusterTest::place).toList());
+        void isOneCallAlthoughTheNodeLacksAPartition() {
+            append(100, "1");
+            try (RidgelineClient reader = RidgelineClient.connect(servers.get(0).address())) {
+                assertComplete(readAll(reader));
             }
-            Set<Integer> asked = new HashSet<>();
-            for (FakeServer server : servers) {
-                List<List<Integer>> shares =
-                        server.readAlls().stream().filter(it -> !it.isEmpty()).toList();
-                assertThat(shares).hasSize(1);
-                assertThat(shares.get(0)).hasSize(1);
-                asked.addAll(shares.get(0));
+
+            assertThat(servers.get(0).readAlls()).containsExactly(List.of());
+            assertThat(servers.subList(1, COUNT)).allMatch(it -> it.readAlls().isEmpty());
+        }
+
+        @ParameterizedTest
+        @ValueSource(ints = {1, 2, 3})
+        void findsTheOnlyNodeThatReachesAllPartitions(int connected) {
+            append(100, "1");
+            servers.stream().filter(it -> it != servers.get(connected)).forEach(FakeServer::cutOff);
+
+            try (RidgelineClient reader = RidgelineClient.connect(servers.get(0).address())) {
+                assertComplete(readAll(reader));
             }
-            assertThat(asked).containsExactlyInAnyOrder(0, 1, 2, 3);
         }
 
         @Test
-        void triesASingleCallOnceForEachReadSinceNodesMayHaveBeenUpgraded() {
-            append(200, "1");
-            try (RidgelineClient reader = RidgelineClient.connect(servers.get(0).address())) {
-                for (int i = 0; i < 3; i++) {
-                    assertThat(reader.read(Source.all()).unordered().linearizable().stream())
-                            .hasSize(200);
-                }
+        void failsAfterFewAttemptsIfNoNodeReachesAllPartitions() {
+            append(100, "1");
+            servers.forEach(FakeServer::cutOff);
+
+            try (RidgelineClient reader = impatient()) {
+                assertThatThrownBy(() -> readAll(reader))
+                        .isInstanceOf(RefusedException.class)
+                        .hasMessageContaining("not here");
             }
-            assertThat(servers.stream().mapToInt(FakeServer::notReplicaErrors).sum()).isEqualTo(3);
+            assertThat(servers).allSatisfy(it -> assertThat(it.readAlls()).hasSizeBetween(1, 20));
+        }
+
+        @Test
+        void failsIfAPartitionStaysUnreadable() {
+            append(100, "1");
+            servers.forEach(it -> it.unreadable(2));
+
+            try (RidgelineClient reader = impatient()) {
+                assertThatThrownBy(() -> readAll(reader))
+                        .isInstanceOf(RefusedException.class)
+                        .hasMessageContaining("not yet");
+            }
         }
 
         @Test
@@ -141,23 +165,6 @@ class SpreadClusterTest {
             servers.forEach(it -> it.breakReadsAfter(3));
             try (Stream<RecordedEvent> events = client.read(Source.all()).unordered().stream()) {
                 assertComplete(events.map(SpreadClusterTest::place).toList());
-            }
-        }
-
-        @Test
-        void continuesWhenANodeFails() {
-            servers.forEach(it -> it.eventsPerMessage(1));
-            append(300, big());
-            try (EventIterator events = client.read(Source.all()).unordered().iterator()) {
-                List<String> places = new ArrayList<>();
-                for (int i = 0; i < 40; i++) {
-                    places.add(place(events.next()));
-                }
-                busy().stop();
-                while (events.hasNext()) {
-                    places.add(place(events.next()));
-                }
-                assertComplete(places);
             }
         }
 
@@ -176,79 +183,6 @@ class SpreadClusterTest {
                         .hasSize(37)
                         .doesNotHaveDuplicates();
             }
-        }
-
-        @Test
-        void isReadOnlyAsFastAsItIsConsumed() {
-            servers.forEach(it -> it.eventsPerMessage(1));
-            append(300, big());
-            try (EventIterator events = client.read(Source.all()).unordered().iterator()) {
-                events.next();
-                await().during(Duration.ofMillis(300))
-                        .until(() -> servers.stream().mapToInt(FakeServer::framesSent).sum() < 200);
-                List<String> places = new ArrayList<>(List.of("first"));
-                events.forEachRemaining(it -> places.add(place(it)));
-                assertThat(places).hasSize(300).doesNotHaveDuplicates();
-            }
-        }
-
-        @Test
-        void failsIfNoReplicaOfAPartitionCanBeReached() {
-            append(100, "1");
-            // These are all servers with partition 3.
-            servers.subList(0, 3).forEach(FakeServer::stop);
-            String last = servers.get(3).address();
-            try (RidgelineClient hasty =
-                    RidgelineClient.builder()
-                            .servers(last)
-                            .failFast()
-                            .readTimeout(Duration.ofSeconds(3))
-                            .build()) {
-                assertThatThrownBy(() -> hasty.read(Source.all()).unordered().stream().count())
-                        .isInstanceOf(RefusedException.class)
-                        .hasMessageContaining("no node that holds partition 3")
-                        .hasMessageContaining("cannot reach");
-            }
-            try (RidgelineClient patient =
-                    RidgelineClient.builder()
-                            .servers(last)
-                            .readTimeout(Duration.ofSeconds(3))
-                            .build()) {
-                assertThatThrownBy(() -> patient.read(Source.all()).unordered().stream().count())
-                        .isInstanceOf(RefusedException.class)
-                        .hasMessageContaining("no node that holds partition 3 has answered for")
-                        .hasMessageContaining("cannot reach");
-            }
-        }
-
-        @Test
-        void failsIfAPartitionStaysUnreadable() {
-            append(100, "1");
-            servers.forEach(it -> it.unreadable(2));
-            try (RidgelineClient patient =
-                    RidgelineClient.builder()
-                            .servers(servers.get(0).address())
-                            .readTimeout(Duration.ofSeconds(3))
-                            .build()) {
-                assertThatThrownBy(() ->
-                                patient.read(Source.all()).unordered().stream()
-                                        .forEach(it -> seen.add(place(it))))
-                        .isInstanceOf(RefusedException.class)
-                        .hasMessageContaining("no node that holds partition 2 has answered for")
-                        .hasMessageContaining("not yet");
-            }
-            assertThat(seen).hasSize(100 - store.partition(2).size()).doesNotHaveDuplicates();
-        }
-
-        @Test
-        void isOneCallIfTheNodeHasAllPartitions() {
-            FakeServer.cluster(servers, Collections.nCopies(COUNT, Set.of(0, 1, 2, 3)));
-            append(100, "1");
-            int asked = servers.get(0).routingRequests();
-            assertThat(client.read(Source.all()).unordered().stream()).hasSize(100);
-            assertThat(servers.get(0).readAlls()).containsExactly(List.of());
-            assertThat(servers.subList(1, COUNT)).allMatch(it -> it.readAlls().isEmpty());
-            assertThat(servers.get(0).routingRequests()).isEqualTo(asked);
         }
 
         @Test
@@ -299,7 +233,7 @@ class SpreadClusterTest {
         }
 
         @Test
-        void isCaughtUpOnceAllItsSharesAre() throws Exception {
+        void isOneCallThatCatchesUp() throws Exception {
             append(400, "1");
             try (Subscription subscription =
                     client.subscribe(Source.all()).unordered().start(handler)) {
@@ -309,10 +243,32 @@ class SpreadClusterTest {
                 awaitAll(500);
                 assertThat(subscription.position().partitions()).hasSize(COUNT);
             }
-            assertThat(servers)
-                    .allSatisfy(it ->
-                            assertThat(it.subscribedTo().stream().filter(each -> !each.isEmpty()))
-                                    .hasSize(1));
+            assertThat(servers.stream().mapToInt(FakeServer::subscriptions).sum()).isOne();
+        }
+
+        @Test
+        void leavesANodeThatCannotFetch() {
+            append(100, "1");
+            servers.get(0).cutOff();
+
+            try (RidgelineClient reader = RidgelineClient.connect(servers.get(0).address());
+                    Subscription _ = reader.subscribe(Source.all()).unordered().start(handler)) {
+                awaitAll(100);
+            }
+        }
+
+        @Test
+        void leavesASickNodeThatGoesSilent() throws Exception {
+            append(100, "1");
+            servers.get(0).stopReplicating();
+            servers.get(0).sayItIsSick();
+
+            try (RidgelineClient reader = RidgelineClient.connect(servers.get(0).address());
+                    Subscription _ = reader.subscribe(Source.all()).unordered().start(handler)) {
+                awaitCaughtUp();
+                append(100, "2");
+                awaitAll(200);
+            }
         }
 
         @Test
@@ -321,79 +277,13 @@ class SpreadClusterTest {
             try (Subscription subscription =
                     client.subscribe(Source.all()).unordered().start(handler)) {
                 awaitCaughtUp();
-                for (FakeServer server : servers.subList(1, COUNT)) {
+                for (FakeServer server : servers) {
                     server.stop();
                     append(100, "2");
                     server.restart();
                     append(20, "3");
                 }
-                awaitAll(560);
-                assertThat(subscription.done()).isNotDone();
-            }
-        }
-
-        private RidgelineClient looking() {
-            return RidgelineClient.builder()
-                    .servers(servers.get(0).address())
-                    .rebalancing(Duration.ofMillis(50))
-                    .build();
-        }
-
-        /// {@return the partitions of the latest request to a server}
-        private List<Integer> lastShare(FakeServer server) {
-            List<List<Integer>> all = server.subscribedTo();
-            return all.get(all.size() - 1);
-        }
-
-        @Test
-        void isRebalancedWhenANodeIsBack() throws Exception {
-            append(200, "1");
-            try (RidgelineClient looking = looking();
-                    Subscription subscription =
-                            looking.subscribe(Source.all()).unordered().start(handler)) {
-                awaitCaughtUp();
-                for (FakeServer server : servers.subList(1, COUNT)) {
-                    int before = server.subscriptions();
-                    server.stop();
-                    append(50, "2");
-                    await().until(() -> seen.size() >= store.size());
-                    server.restart();
-                    await().until(() -> {
-                        append(1, "3");
-                        return server.subscriptions() > before
-                                && servers.stream().allMatch(it -> lastShare(it).size() == 1);
-                    });
-                }
-                append(50, "4");
-                awaitAll(store.size());
-                int calls = servers.stream().mapToInt(FakeServer::subscriptions).sum();
-                await().during(Duration.ofMillis(500))
-                        .until(() ->
-                                servers.stream().mapToInt(FakeServer::subscriptions).sum()
-                                        == calls);
-                assertThat(subscription.done()).isNotDone();
-            }
-        }
-
-        @Test
-        void isNotMovedToANodeThatIsBehindTheSubscriber() throws Exception {
-            append(200, "1");
-            FakeServer server = servers.get(2);
-            try (RidgelineClient looking = looking();
-                    Subscription subscription =
-                            looking.subscribe(Source.all()).unordered().start(handler)) {
-                awaitCaughtUp();
-                int before = server.subscriptions();
-                server.stop();
-                append(50, "2");
-                await().until(() -> seen.size() >= store.size());
-                server.lag(10);
-                server.restart();
-                await().during(Duration.ofMillis(500))
-                        .until(() -> server.subscriptions() == before);
-                server.lag(0);
-                await().until(() -> server.subscriptions() > before);
-                awaitAll(store.size());
+                awaitAll(680);
                 assertThat(subscription.done()).isNotDone();
             }
         }
@@ -414,9 +304,9 @@ class SpreadClusterTest {
                     };
             try (Subscription subscription =
                     client.subscribe(Source.all()).unordered().start(slow)) {
-                await().until(() -> servers.stream().allMatch(it -> it.framesSent() > 0));
+                await().until(() -> servers.get(0).framesSent() > 0);
                 assertThat(servers.stream().mapToInt(FakeServer::framesSent).sum()).isLessThan(200);
-                servers.get(2).stop();
+                servers.get(0).stop();
                 go.countDown();
                 awaitAll(200);
                 assertThat(subscription.done()).isNotDone();
@@ -436,7 +326,7 @@ class SpreadClusterTest {
                                 assertThat(place.sequence()).isEqualTo(before[partition] - 1));
                 append(50, "2");
                 await().until(() -> seen.size() >= 50);
-                servers.get(3).stop();
+                servers.get(0).stop();
                 append(50, "3");
                 await().until(() -> seen.size() >= 100);
                 assertComplete(seen, before);
@@ -473,44 +363,6 @@ class SpreadClusterTest {
                 append(50, "2");
                 await().until(() -> afterwards.size() >= 50);
                 assertThat(afterwards).hasSize(50).containsOnly("2");
-                assertThat(subscription.done()).isNotDone();
-            }
-        }
-
-        @Test
-        void waitsForAPartitionWithoutARunningReplica() throws Exception {
-            append(100, "1");
-            try (Subscription subscription =
-                    client.subscribe(Source.all()).unordered().start(handler)) {
-                awaitCaughtUp();
-                List<FakeServer> holding = servers.subList(1, COUNT);
-                holding.forEach(FakeServer::stop);
-                append(100, "2");
-                // The remaining node still serves its partitions.
-                long others = 200L - store.partition(0).size();
-                await().until(() ->
-                        List.copyOf(seen).stream().filter(it -> !it.startsWith("0:")).count()
-                                == others);
-                holding.forEach(FakeServer::restart);
-                awaitAll(200);
-                assertThat(subscription.done()).isNotDone();
-            }
-        }
-
-        @Test
-        void continuesWithTheOtherPartitionsWhileOneCannotBeRead() {
-            append(100, "1");
-            servers.forEach(it -> it.unreadable(2));
-            try (Subscription subscription =
-                    client.subscribe(Source.all()).unordered().start(handler)) {
-                await().until(() -> seen.size() == 100 - store.partition(2).size());
-                servers.get(3).stop();
-                append(100, "2");
-                await().until(() -> seen.size() == 200 - store.partition(2).size());
-                assertThat(caughtUp.getCount()).isEqualTo(1);
-                servers.forEach(it -> it.unreadable(-1));
-                awaitAll(200);
-                await().until(() -> caughtUp.getCount() == 0);
                 assertThat(subscription.done()).isNotDone();
             }
         }
@@ -602,17 +454,25 @@ class SpreadClusterTest {
         }
 
         @Test
+        void isSearchedByANodeThatReachesIt() {
+            UUID id =
+                    client.append(streamOfPartitionZero()).event("T", "1").send().eventIds().get(0);
+            servers.get(0).cutOff();
+
+            try (RidgelineClient reader = RidgelineClient.connect(servers.get(0).address())) {
+                assertThat(reader.get(id)).isPresent();
+            }
+        }
+
+        @Test
         void isNotAssumedToLackAnEventWhileItCannotBeRead() {
             append(60, "1");
-            servers.subList(1, COUNT).forEach(FakeServer::stop);
-            try (RidgelineClient hasty =
-                    RidgelineClient.builder()
-                            .servers(servers.get(0).address())
-                            .failFast()
-                            .build()) {
+            servers.forEach(FakeServer::cutOff);
+
+            try (RidgelineClient hasty = impatient()) {
                 assertThatThrownBy(() -> hasty.get(EventIds.next()))
                         .isInstanceOf(RefusedException.class)
-                        .hasMessageContaining("no node that holds partition 0 answered");
+                        .hasMessageContaining("not here");
             }
         }
     }

@@ -10,8 +10,6 @@ import java.util.function.BooleanSupplier;
 /// @param failsFast whether a call fails at once when no server accepts connections
 /// @param inFlightBytesMax the limit on queued and unanswered appends, in bytes
 /// @param inFlightCountMax the limit on the number of queued and unanswered appends
-/// @param rebalancing the interval at which a subscription to several nodes tries to balance its
-///   load
 /// @param userAgent names the program to the server
 /// @param security how connections are encrypted, and how the client logs in
 /// @param correlates whether all events get their cause and their trace context
@@ -22,7 +20,6 @@ public record ClientOptions(
         BooleanSupplier failsFast,
         long inFlightBytesMax,
         int inFlightCountMax,
-        Duration rebalancing,
         String userAgent,
         ConnectionSecurity security,
         boolean correlates,

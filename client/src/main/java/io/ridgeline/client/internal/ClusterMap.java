@@ -16,7 +16,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
@@ -239,11 +238,6 @@ public final class ClusterMap {
         return lineage.parents().containsKey(partition);
     }
 
-    /// {@return whether a partition is known, and is not known to have handed on all of its slots}
-    boolean hasSlots(int partition) {
-        return Arrays.stream(partitions).anyMatch(each -> each == partition);
-    }
-
     /// {@return a test for the partitions that may have events of a slot} These are its partition,
     /// the ancestors of that, and all that this map does not know.
     IntPredicate mayHold(int slot) {
@@ -277,12 +271,7 @@ public final class ClusterMap {
         return null;
     }
 
-    /// {@return whether the nodes that hold each partition are known}
-    boolean hasReplicas() {
-        return !replicas.isEmpty();
-    }
-
-    /// {@return whether no node holds all partitions, so that reading everything takes several}
+    /// {@return whether no node holds all partitions}
     boolean needsSeveralNodes() {
         return needsSeveralNodes;
     }
@@ -290,17 +279,5 @@ public final class ClusterMap {
     /// {@return the nodes that hold a partition; empty if they are unknown}
     List<Node> replicasOf(int partition) {
         return replicas.getOrDefault(partition, List.of());
-    }
-
-    /// {@return the nodes that hold at least one of the partitions, each once}
-    List<Node> replicasOfAny(SortedSet<Integer> some) {
-        return some.stream().flatMap(each -> replicasOf(each).stream()).distinct().toList();
-    }
-
-    /// {@return those of the partitions that a node holds}
-    SortedSet<Integer> heldBy(Node node, SortedSet<Integer> some) {
-        SortedSet<Integer> held = new TreeSet<>(some);
-        held.removeIf(partition -> !replicasOf(partition).contains(node));
-        return held;
     }
 }

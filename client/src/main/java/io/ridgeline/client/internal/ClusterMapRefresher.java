@@ -60,7 +60,7 @@ public final class ClusterMapRefresher implements AutoCloseable {
         return unaryCalls.call(
                 EventStoreGrpc.getGetRoutingMethod(),
                 GetRoutingRequest.getDefaultInstance(),
-                NodeSelector.any(nodes, false));
+                NodeSelector.any(nodes));
     }
 
     /// {@return a test for the partitions that may have events of a slot}

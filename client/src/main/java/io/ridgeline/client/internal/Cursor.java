@@ -5,10 +5,7 @@ import io.ridgeline.api.wire.MalformedProtoException;
 import io.ridgeline.client.Position;
 import io.ridgeline.client.Source;
 import java.util.HashMap;
-import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -42,18 +39,13 @@ public final class Cursor {
 
     /// Whether the reader started at a position. Partitions without an entry then start at their
     /// first event, or else where the server starts.
-    private boolean placed;
+    private final boolean placed;
 
     /// Whether a checkpoint has arrived.
     private boolean checkpointed;
 
     /// Whether the server has announced that it omits events before the next one.
     private boolean isGapExpected;
-
-    /// If several calls share the partitions: those that begin at their end. Else null.
-    private @Nullable Set<Integer> expected;
-
-    private final ReportedEnds ends = new ReportedEnds();
 
     /// The last event that was seen of a partition.
     private static final class Tail {
@@ -116,49 +108,13 @@ public final class Cursor {
         }
     }
 
-    /// Prepares for checkpoints that cover only some of the partitions.
-    ///
-    /// @param partitions those that begin at their end
-    void expect(Set<Integer> partitions) {
-        placed = isAnchored();
-        expected = new HashSet<>(partitions);
-    }
-
-    /// Lets a child begin at its end, in place of parents that had ended before.
-    void expectChild(int child, List<Integer> parents) {
-        Set<Integer> atEnd = Objects.requireNonNull(expected);
-        parents.forEach(atEnd::remove);
-        atEnd.add(child);
-    }
-
-    /// Places the reader before the first event of a child, unless that begins at its end. This
-    /// implies the ends of its parents.
-    void beginChild(int child, List<Integer> parents) {
-        Set<Integer> atEnd = expected;
-        if (atEnd != null && !atEnd.contains(child)) {
-            parents.forEach(atEnd::remove);
-            seen.putIfAbsent(child, new Tail(child, 0, -1));
-        }
-    }
-
-    /// {@return the partitions that the reader has read to their end}
-    public ReportedEnds ends() {
-        return ends;
-    }
-
     public @Nullable Long next() {
         return next;
     }
 
     /// {@return whether the position is complete, so that a reader can resume from it}
     public boolean isAnchored() {
-        Set<Integer> atEnd = expected;
-        return placed || (atEnd == null ? checkpointed : seen.keySet().containsAll(atEnd));
-    }
-
-    /// {@return whether the reader's position in a partition is known}
-    public boolean knows(int partition) {
-        return placed || seen.containsKey(partition);
+        return placed || checkpointed;
     }
 
     public Position position() {

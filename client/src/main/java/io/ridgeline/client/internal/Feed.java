@@ -4,7 +4,6 @@ import com.google.protobuf.Message;
 import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.Outcome;
 import io.ridgeline.client.Position;
-import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
 /// The messages of a read or subscription. Resumes by itself after a lost connection, and queues a
@@ -18,13 +17,8 @@ public interface Feed extends AutoCloseable {
     /// @throws FailureException if retrying cannot help
     byte @Nullable [] next();
 
-    /// Notes that the last message announced the end of the existing events.
-    ///
-    /// @return whether this is true for all partitions, and not only for those of one node
-    boolean caughtUp();
-
-    /// Continues at another node, if there is one and the feed has a single call.
-    default void changeNode() {}
+    /// Continues at another node, if there is one.
+    void changeNode();
 
     @Override
     void close();
@@ -33,9 +27,7 @@ public interface Feed extends AutoCloseable {
     @FunctionalInterface
     interface Request {
         /// {@return a request for the messages that the reader has not taken yet}
-        ///
-        /// @param partitions the partitions to request; empty for all
-        Message of(SortedSet<Integer> partitions);
+        Message next();
 
         /// {@return the position up to which a subscriber has handled its events} Any thread may
         /// call it.

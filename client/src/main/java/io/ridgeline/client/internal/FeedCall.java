@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -21,10 +20,10 @@ final class FeedCall extends ClientCall.Listener<List<byte[]>> implements FeedAt
     private static final int AHEAD_MESSAGES = 6;
     private static final int MORE_MESSAGES = AHEAD_MESSAGES / 2;
 
-    final Node node;
+    private final Node node;
     private final Message request;
     private final ClientCall<Message, List<byte[]>> call;
-    private final Consumer<FeedCall> onArrival;
+
     private final LinkedBlockingQueue<Object> arrived = new LinkedBlockingQueue<>();
     private final ProgressReporter reporter;
     private int taken;
@@ -34,17 +33,11 @@ final class FeedCall extends ClientCall.Listener<List<byte[]>> implements FeedAt
     record Ended(Status status, Metadata trailers) {}
 
     /// @param handled the position of a subscriber
-    /// @param onArrival called when there is something to take
-    FeedCall(
-            Node node,
-            Message request,
-            CallOptions options,
-            Supplier<Position> handled,
-            Consumer<FeedCall> onArrival) {
+    FeedCall(Node node, Message request, CallOptions options, Supplier<Position> handled) {
         this.reporter = new ProgressReporter(node, handled);
         this.node = node;
         this.request = request;
-        this.onArrival = onArrival;
+
         node.channel.resetConnectBackoff();
         call = node.channel.newCall(GrpcMethods.feedOf(request), options);
     }
@@ -76,7 +69,7 @@ final class FeedCall extends ClientCall.Listener<List<byte[]>> implements FeedAt
         } catch (RejectedExecutionException e) {
             // The client was closed, which has ended the call, too.
         }
-        arrive(new Ended(Status.CANCELLED, new Metadata()));
+        arrived.add(new Ended(Status.CANCELLED, new Metadata()));
     }
 
     /// {@return a message or [Ended]; null after the timeout}
@@ -97,19 +90,14 @@ final class FeedCall extends ClientCall.Listener<List<byte[]>> implements FeedAt
         return next;
     }
 
-    private void arrive(Object something) {
-        arrived.add(something);
-        onArrival.accept(this);
-    }
-
     @Override
     public void onMessage(List<byte[]> message) {
-        arrive(message.get(0));
+        arrived.add(message.get(0));
     }
 
     @Override
     public void onClose(Status status, Metadata trailers) {
         reporter.stop();
-        arrive(new Ended(status, trailers));
+        arrived.add(new Ended(status, trailers));
     }
 }

@@ -24,8 +24,7 @@ public record FeedFactory(
     /// @param cursor the progress of the reader
     /// @param endless whether the feed continues after the last event, and retries without a limit
     public Feed open(Cursor cursor, Feed.Request request, boolean endless) {
-        return new RestoredPositionFeed(
-                this, cursor, openSource(cursor, request, endless), endless);
+        return new RestoredPositionFeed(this, cursor, openSource(cursor, request, endless));
     }
 
     /// {@return a position that can be merged with those of this client} Blocks to check one of
@@ -48,7 +47,7 @@ public record FeedFactory(
     }
 
     /// {@return a read without events, which fails if a partition refuses the position}
-    Feed openCheck(Position position) {
+    private Feed openCheck(Position position) {
         ReadAllRequest request =
                 ReadAllRequest.newBuilder()
                         .setAfter(PositionCodec.encode(position))
@@ -57,7 +56,7 @@ public record FeedFactory(
                         .build();
         return openSource(
                 new Cursor(session, Source.all(), null, position, false, true),
-                partitions -> request.toBuilder().addAllPartitions(partitions).build(),
+                () -> request,
                 false);
     }
 
@@ -70,12 +69,9 @@ public record FeedFactory(
 
     private Feed openSource(Cursor cursor, Feed.Request request, boolean endless) {
         OrderedPlace order = cursor.order();
-        if (order != null) {
-            return new OrderedFeed(this, request, endless, order.isGuaranteed());
-        }
         return cursor.source instanceof Source.Everything
-                ? new AllPartitionsFeed(this, cursor, request, endless)
-                : fromSingleNode(selector(cursor.source), FeedPolicy.DIRECT, request, endless);
+                ? new MergedFeed(this, request, endless, order != null && order.isGuaranteed())
+                : fromSingleNode(selector(cursor.source), false, request, endless);
     }
 
     /// {@return a selector for the nodes that hold a source within one partition}
@@ -90,8 +86,14 @@ public record FeedFactory(
     }
 
     SingleNodeFeed fromSingleNode(
-            NodeSelector selector, FeedPolicy policy, Feed.Request request, boolean endless) {
+            NodeSelector selector, boolean announcesStart, Feed.Request request, boolean endless) {
         return new SingleNodeFeed(
-                nodes, options, unaryCalls.shortReads(), selector, policy, request, endless);
+                nodes,
+                options,
+                unaryCalls.shortReads(),
+                selector,
+                announcesStart,
+                request,
+                endless);
     }
 }

@@ -25,7 +25,7 @@ public final class GroupAwait {
             throws InterruptedException {
         long began = System.nanoTime();
         long nanos = TimeUnit.NANOSECONDS.convert(timeout);
-        NodeSelector selector = NodeSelector.any(feeds.nodes(), false);
+        NodeSelector selector = NodeSelector.any(feeds.nodes());
         Failure last = null;
         for (int failures = 0; ; ) {
             long left = nanos - (System.nanoTime() - began);

@@ -65,7 +65,7 @@ public final class GroupConnector {
     /// @throws FailureException if no further attempt can succeed
     public void run() throws InterruptedException {
         Nodes nodes = feeds.nodes();
-        NodeSelector selector = NodeSelector.any(nodes, false);
+        NodeSelector selector = NodeSelector.any(nodes);
         for (int failures = 1; closed.getCount() > 0; failures++) {
             Node node = next(nodes, selector);
             if (nodes.isClosed()) {

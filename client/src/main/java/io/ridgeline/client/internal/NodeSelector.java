@@ -1,5 +1,6 @@
 package io.ridgeline.client.internal;
 
+import io.grpc.CallOptions;
 import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.Outcome;
 import java.util.ArrayList;
@@ -31,6 +32,7 @@ public final class NodeSelector {
     /// The index of the next replica to try. Starts at random, to spread the load.
     private int turn = ThreadLocalRandom.current().nextInt(Integer.MAX_VALUE / 2);
 
+    private boolean fetches;
     private boolean anyFailed;
     private int failures;
     private long failedAtNanos;
@@ -44,8 +46,8 @@ public final class NodeSelector {
         ONE_NODE,
         /// Any node, but no second one after an unknown outcome.
         ONE_ATTEMPT,
-        /// Several nodes, if none holds all partitions. The caller then splits the request.
-        SEVERAL_NODES,
+        /// One node that holds all partitions, or reaches those that it lacks.
+        ALL_PARTITIONS,
         /// The coordinator of the partition.
         COORDINATOR,
         /// The coordinator, for a command whose `NOT_FOUND` can be about an event.
@@ -61,12 +63,24 @@ public final class NodeSelector {
     }
 
     /// {@return a selector for a request that any node can answer}
-    ///
-    /// @param divisible whether the caller splits the request over several nodes once a node says
-    ///   that it does not hold everything
-    public static NodeSelector any(Nodes nodes, boolean divisible) {
-        return new NodeSelector(
-                nodes, List::of, () -> {}, divisible ? Needed.SEVERAL_NODES : Needed.ONE_NODE);
+    public static NodeSelector any(Nodes nodes) {
+        return new NodeSelector(nodes, List::of, () -> {}, Needed.ONE_NODE);
+    }
+
+    /// {@return a selector for a read of all partitions} The node fetches those that it lacks.
+    static NodeSelector forMerge(Nodes nodes, ClusterMapRefresher refresher) {
+        NodeSelector selector = forLookup(nodes, refresher);
+        selector.fetches = true;
+        return selector;
+    }
+
+    /// {@return a selector for a search of all partitions} It lets the node fetch only once that
+    /// turns out to be needed, since such a request cannot use the shared call.
+    static NodeSelector forLookup(Nodes nodes, ClusterMapRefresher refresher) {
+        NodeSelector selector =
+                new NodeSelector(nodes, List::of, refresher::refreshIfDue, Needed.ALL_PARTITIONS);
+        selector.fetches = nodes.map().needsSeveralNodes();
+        return selector;
     }
 
     /// {@return a selector for a command that any node can take, and that must not be repeated if
@@ -79,7 +93,7 @@ public final class NodeSelector {
     /// the key, which need not forward it.
     public static NodeSelector forWrite(
             Nodes nodes, ClusterMapRefresher refresher, String partitionKey) {
-        NodeSelector selector = any(nodes, false);
+        NodeSelector selector = any(nodes);
         selector.preferred = nodes.map().coordinatorOf(Slots.slotOf(partitionKey));
         if (selector.preferred == null) {
             refresher.refreshIfDue();
@@ -140,6 +154,16 @@ public final class NodeSelector {
         return holder == null ? any : holder;
     }
 
+    /// {@return whether the node of the next attempt may fetch the partitions that it lacks}
+    boolean fetches() {
+        return fetches;
+    }
+
+    /// {@return the options for the call of the next attempt}
+    CallOptions callOptions() {
+        return fetches ? LocalOnly.FETCHING : CallOptions.DEFAULT;
+    }
+
     private List<Node> holding() {
         return named.isEmpty() ? replicas.get() : named;
     }
@@ -151,13 +175,12 @@ public final class NodeSelector {
         } else if (nodes.isBehind(failure)) {
             return needed != Needed.COORDINATOR_OF_EVENT;
         }
-        return failure.isTransient()
-                && !(needed == Needed.SEVERAL_NODES && failure.code() == ErrorCode.NOT_REPLICA);
+        return failure.isTransient();
     }
 
     /// Takes note of a failed attempt.
     ///
-    /// @return whether the refusal named other nodes, so that the next attempt needs no pause
+    /// @return whether the next attempt needs no pause, as after a refusal that named other nodes
     boolean failed(Node node, Failure failure) {
         failures++;
         failedAtNanos = System.nanoTime();
@@ -165,7 +188,18 @@ public final class NodeSelector {
             nodes.unroute(node);
         }
         preferred = null;
-        if (failure.code() == ErrorCode.NOT_REPLICA) {
+        if (needed == Needed.ALL_PARTITIONS) {
+            if (failure.code() != ErrorCode.UNAVAILABLE) {
+                // The client may know only this node.
+                onWrongNode.run();
+            }
+            if (failure.code() == ErrorCode.NOT_REPLICA && !fetches) {
+                fetches = true;
+                return true;
+            }
+            // The replicas that a refusal names may be the nodes that are cut off, so all nodes
+            // take turns.
+        } else if (failure.code() == ErrorCode.NOT_REPLICA) {
             onWrongNode.run();
             List<Node> holders = named(failure, "replica_addresses");
             if (!holders.isEmpty()) {

@@ -2,7 +2,9 @@ package io.ridgeline.client.internal;
 
 import io.ridgeline.api.forms.Micros;
 import io.ridgeline.api.v1.OrderStart;
+import io.ridgeline.api.wire.ProtoReader;
 import io.ridgeline.client.Source;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -50,6 +52,19 @@ public final class OrderedPlace {
         return backward || ordinal != 0
                 ? start.setOrdinal(backward ? ordinal + 1 : ordinal - 1).build()
                 : start.build();
+    }
+
+    /// {@return the opaque checkpoint of a message; empty if it has none}
+    public static String checkpointOf(byte[] message, int checkpointField) {
+        ProtoReader reader = new ProtoReader(message, 0, message.length);
+        for (int field = reader.field(); field != 0; field = reader.field()) {
+            if (field == checkpointField) {
+                int size = reader.size();
+                return new String(message, reader.position(), size, StandardCharsets.UTF_8);
+            }
+            reader.skip();
+        }
+        return "";
     }
 
     /// Throws [IllegalStateException] unless the source can start at a place in the cluster order.

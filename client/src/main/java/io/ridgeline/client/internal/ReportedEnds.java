@@ -4,11 +4,10 @@ import io.ridgeline.api.v1.SubscribeFrame.PartitionEnded;
 import io.ridgeline.client.Lineage;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// The ends of partitions that servers have reported to one reader. They name children that the
+/// The ends of partitions that servers have reported to one caller. They name children that the
 /// [ClusterMap] may not know yet. For one thread.
 public final class ReportedEnds {
     private final SortedMap<Integer, List<Integer>> children = new TreeMap<>();
@@ -16,14 +15,6 @@ public final class ReportedEnds {
     /// Notes an end, which may have been reported before.
     public void add(PartitionEnded ended) {
         children.put(ended.getPartition(), ended.getChildrenList());
-    }
-
-    boolean contains(int partition) {
-        return children.containsKey(partition);
-    }
-
-    Set<Integer> partitions() {
-        return children.keySet();
     }
 
     /// {@return the children whose parents have all been reported, with these parents} An only

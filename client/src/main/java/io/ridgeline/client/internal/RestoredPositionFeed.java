@@ -7,22 +7,18 @@ import org.jspecify.annotations.Nullable;
 /// Lets a reader continue from a position of the cluster from which this one was restored.
 ///
 /// A position names one cluster, so it must become one of this cluster before the reader moves on.
-/// From then on, servers cannot tell whether it lay after the restored events. Each node checks
-/// only the partitions that it sends, so the first message waits until all have been checked.
+/// From then on, servers cannot tell whether it lay after the restored events. The node checks all
+/// partitions of the call before it sends the first message.
 final class RestoredPositionFeed implements Feed {
     private final FeedFactory feeds;
     private final Cursor cursor;
     private final Feed messages;
-    private final boolean endless;
     private boolean isChecked;
-    private volatile @Nullable Feed check;
-    private volatile boolean closed;
 
-    RestoredPositionFeed(FeedFactory feeds, Cursor cursor, Feed messages, boolean endless) {
+    RestoredPositionFeed(FeedFactory feeds, Cursor cursor, Feed messages) {
         this.feeds = feeds;
         this.cursor = cursor;
         this.messages = messages;
-        this.endless = endless;
     }
 
     @Override
@@ -36,36 +32,11 @@ final class RestoredPositionFeed implements Feed {
         Position start = cursor.position();
         if (feeds.isOfOtherCluster(start)) {
             boolean readsAll = cursor.source instanceof Source.Everything;
-            if (readsAll && !awaitCheck(start)) {
-                return null;
-            }
             // With one partition, the message has the new position. Others were not checked.
             cursor.replacePosition(readsAll ? feeds.inThisCluster(start) : Position.START);
         }
         isChecked = true;
         return message;
-    }
-
-    /// {@return false if the feed was closed meanwhile}
-    private boolean awaitCheck(Position position) {
-        while (!closed) {
-            try (Feed empty = feeds.openCheck(position)) {
-                check = empty;
-                if (!closed) {
-                    empty.drain();
-                }
-                break;
-            } catch (FailureException e) {
-                if (!endless
-                        || feeds.options().failFast()
-                        || !e.failure().isTransient()
-                        || e.failure().isOfWholeCall()) {
-                    close();
-                    throw e;
-                }
-            }
-        }
-        return !closed;
     }
 
     @Override
@@ -74,17 +45,7 @@ final class RestoredPositionFeed implements Feed {
     }
 
     @Override
-    public boolean caughtUp() {
-        return messages.caughtUp();
-    }
-
-    @Override
     public void close() {
-        closed = true;
         messages.close();
-        Feed running = check;
-        if (running != null) {
-            running.close();
-        }
     }
 }

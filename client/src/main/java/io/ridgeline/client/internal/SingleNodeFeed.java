@@ -3,7 +3,6 @@ package io.ridgeline.client.internal;
 import com.google.protobuf.Message;
 import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.Outcome;
-import java.util.TreeSet;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +14,7 @@ final class SingleNodeFeed implements Feed {
     private final Nodes nodes;
     private final ClientOptions options;
     private final NodeSelector selector;
-    private final FeedPolicy policy;
+    private final boolean announcesStart;
     private final Request request;
     private final boolean endless;
     private final CountDownLatch closed = new CountDownLatch(1);
@@ -31,20 +30,22 @@ final class SingleNodeFeed implements Feed {
     private long progressNanos = System.nanoTime();
 
     /// @param selector chooses the nodes
+    /// @param announcesStart whether each call begins with a message that only names its start,
+    ///   which is no progress
     /// @param endless whether the feed continues after the last event, and retries without a limit
     SingleNodeFeed(
             Nodes nodes,
             ClientOptions options,
             ShortReads shortReads,
             NodeSelector selector,
-            FeedPolicy policy,
+            boolean announcesStart,
             Request request,
             boolean endless) {
         this.nodes = nodes;
         this.options = options;
         this.shortReads = shortReads;
         this.selector = selector;
-        this.policy = policy;
+        this.announcesStart = announcesStart;
         this.request = request;
         this.endless = endless;
     }
@@ -66,7 +67,7 @@ final class SingleNodeFeed implements Feed {
                         current.take(hasLimit() ? options.readTimeout().toNanos() : Long.MAX_VALUE);
                 if (taken instanceof byte[] message) {
                     everAnswered = true;
-                    if (hasCallAnswered || !policy.announcesStart()) {
+                    if (hasCallAnswered || !announcesStart) {
                         failures = 0;
                         lastFailure = null;
                         progressNanos = System.nanoTime();
@@ -129,14 +130,13 @@ final class SingleNodeFeed implements Feed {
             return;
         }
         hasCallAnswered = false;
-        Message message = request.of(new TreeSet<>());
+        Message message = request.next();
         PendingRead shared = shortReads == null ? null : shortReads.send(node, message, 0);
         if (shared != null) {
             call = new SharedFeedAttempt(node, shared);
             return;
         }
-        FeedCall started =
-                new FeedCall(node, message, policy.callOptions(), request::handled, any -> {});
+        FeedCall started = new FeedCall(node, message, selector.callOptions(), request::handled);
         call = started;
         if (closed.getCount() > 0) {
             started.start();
@@ -157,7 +157,7 @@ final class SingleNodeFeed implements Feed {
         }
         boolean hopeless = options.failFast() && !everAnswered && nodes.allUnreachable();
         boolean patient = !hasLimit() || now - progressNanos < options.readTimeout().toNanos();
-        if (policy.isFinal(failure) || !selector.mayRetry(failure) || hopeless || !patient) {
+        if (!selector.mayRetry(failure) || hopeless || !patient) {
             close();
             throw failure.toException();
         }
@@ -187,11 +187,6 @@ final class SingleNodeFeed implements Feed {
             current.cancel();
             nodes.avoid(current.node());
         }
-    }
-
-    @Override
-    public boolean caughtUp() {
-        return true;
     }
 
     @Override

@@ -13,7 +13,6 @@ import io.ridgeline.api.v1.AdminGrpc;
 import io.ridgeline.api.v1.GetNodeDetailsRequest;
 import io.ridgeline.api.v1.GetStatusRequest;
 import io.ridgeline.api.v1.NodeDetails;
-import io.ridgeline.api.v1.PartitionStatus;
 import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.Outcome;
 import java.io.ByteArrayInputStream;
@@ -73,28 +72,9 @@ public final class UnaryCalls {
         ask(method, request, node, ASK_TIMEOUT_NANOS, onAnswer, onFailure);
     }
 
-    /// Asks one node once for the last confirmed sequence of each partition that it holds.
-    ///
-    /// @param onAnswer not called if the node does not answer
-    void askWatermarks(Node node, Consumer<Map<Integer, Long>> onAnswer) {
-        ask(
-                AdminGrpc.getGetStatusMethod(),
-                GetStatusRequest.getDefaultInstance(),
-                node,
-                status -> {
-                    node.answered();
-                    Map<Integer, Long> watermarks = new HashMap<>();
-                    for (PartitionStatus each : status.getPartitionsList()) {
-                        watermarks.put(each.getPartition(), each.getWatermark());
-                    }
-                    onAnswer.accept(watermarks);
-                },
-                failure -> {});
-    }
-
     /// Asks any node, and others if it does not answer.
     public <Q, R> CompletableFuture<R> askAny(MethodDescriptor<Q, R> method, Q request) {
-        return call(method, request, NodeSelector.any(nodes, false));
+        return call(method, request, NodeSelector.any(nodes));
     }
 
     /// {@return the address of each member, by name; empty if it is not known}
@@ -106,7 +86,7 @@ public final class UnaryCalls {
                 new Call<>(
                         AdminGrpc.getGetNodeDetailsMethod(),
                         GetNodeDetailsRequest.getDefaultInstance(),
-                        NodeSelector.any(nodes, false),
+                        NodeSelector.any(nodes),
                         false);
         return start(call)
                 .thenApply(details -> {
@@ -212,7 +192,7 @@ public final class UnaryCalls {
     /// it frozen.
     public <Q, R> CompletableFuture<R> lengthy(
             MethodDescriptor<Q, R> method, Q request, boolean isCommand) {
-        Call<Q, R> call = new Call<>(method, request, NodeSelector.any(nodes, false), isCommand);
+        Call<Q, R> call = new Call<>(method, request, NodeSelector.any(nodes), isCommand);
         call.isLengthy = true;
         return start(call);
     }
@@ -320,17 +300,27 @@ public final class UnaryCalls {
             } else if (node == null) {
                 attemptAfter(nodes.nanosUntilUsable(now), attempt, last);
             } else {
-                ask(
-                        method,
-                        request,
-                        node,
-                        nodes.all().size() > 1 && !isLengthy ? share(left) : left,
+                long timeoutNanos = nodes.all().size() > 1 && !isLengthy ? share(left) : left;
+                Consumer<R> onAnswer =
                         answer -> {
                             node.answered();
                             answeredAt = node.address;
                             result.complete(answer);
-                        },
-                        failure -> onFailure(node, attempt, locate(failure, node), last));
+                        };
+                Consumer<Failure> onFailure =
+                        failure -> onFailure(node, attempt, locate(failure, node), last);
+                if (candidates.fetches()) {
+                    askAlone(
+                            method,
+                            request,
+                            node,
+                            candidates.callOptions(),
+                            timeoutNanos,
+                            onAnswer,
+                            onFailure);
+                } else {
+                    ask(method, request, node, timeoutNanos, onAnswer, onFailure);
+                }
             }
         }
 
@@ -451,7 +441,7 @@ public final class UnaryCalls {
             Consumer<Failure> onFailure) {
         PendingRead shared = shortReads.send(node, request, timeoutNanos);
         if (shared == null) {
-            askAlone(method, request, node, timeoutNanos, onAnswer, onFailure);
+            askAlone(method, request, node, CallOptions.DEFAULT, timeoutNanos, onAnswer, onFailure);
             return;
         }
         long deadlineNanos = System.nanoTime() + timeoutNanos;
@@ -468,6 +458,7 @@ public final class UnaryCalls {
                                 method,
                                 request,
                                 node,
+                                CallOptions.DEFAULT,
                                 deadlineNanos - System.nanoTime(),
                                 onAnswer,
                                 onFailure);
@@ -494,6 +485,7 @@ public final class UnaryCalls {
             MethodDescriptor<Q, R> method,
             Q request,
             Node node,
+            CallOptions callOptions,
             long timeoutNanos,
             Consumer<R> onAnswer,
             Consumer<Failure> onFailure) {
@@ -502,7 +494,7 @@ public final class UnaryCalls {
         ClientCalls.asyncUnaryCall(
                 node.channel.newCall(
                         method,
-                        CallOptions.DEFAULT
+                        callOptions
                                 .withDeadlineAfter(timeoutNanos, TimeUnit.NANOSECONDS)
                                 .withStreamTracerFactory(sent)),
                 request,

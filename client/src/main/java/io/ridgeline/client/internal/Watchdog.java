@@ -26,7 +26,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /// asked as witnesses. Its calls end as soon as a witness has lost it, too; or, if the witnesses
 /// still hear it, after a few seconds. Without a witness there is no better place for them.
 ///
-/// The [NodeSurvey] deals with nodes that answer, but slowly.
+/// The [NodeSurvey] deals with nodes that answer slowly, or say that they are sick.
 ///
 /// Time is counted in ticks, so that a pause of this process does not count against a node.
 /// Everything but [#wake] runs on the client's event loop.
@@ -138,7 +138,14 @@ public final class Watchdog {
                     node,
                     EventStoreGrpc.getGetRoutingMethod(),
                     GetRoutingRequest.getDefaultInstance(),
-                    answer -> onProbed(Status.Code.OK),
+                    answer -> {
+                        if (answer.getSick()) {
+                            // A node that is cut off accepts subscriptions, but gets no events for
+                            // them.
+                            node.suspect();
+                        }
+                        onProbed(Status.Code.OK);
+                    },
                     this::onProbed);
         }
 

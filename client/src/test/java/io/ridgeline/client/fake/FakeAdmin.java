@@ -45,7 +45,7 @@ final class FakeAdmin extends AdminGrpc.AdminImplBase {
                             .setPartition(i)
                             .setCoordinator(server.name)
                             .setEpoch(1)
-                            .setWatermark(server.store.partition(i).size() - 1L - server.lag())
+                            .setWatermark(server.store.partition(i).size() - 1L)
                             .addReplicas(server.name)
                             .setRole("COORDINATING")
                             .setLogVersion(server.upgraded.contains(i) ? 2 : 1));

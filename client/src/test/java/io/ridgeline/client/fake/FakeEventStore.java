@@ -40,7 +40,6 @@ import io.ridgeline.api.v1.RecordedEvent;
 import io.ridgeline.api.v1.ShortReadsRequest;
 import io.ridgeline.api.v1.ShortReadsResponse;
 import io.ridgeline.api.v1.SubscribeFrame;
-import io.ridgeline.api.v1.SubscribeFrame.PartitionEnded;
 import io.ridgeline.api.v1.SubscribeRequest;
 import io.ridgeline.client.Lineage;
 import java.util.ArrayList;
@@ -197,7 +196,7 @@ final class FakeEventStore extends EventStoreGrpc.EventStoreImplBase {
                         ? server.requestedPartitions(request.getPartitionsList())
                         : Set.of(InMemoryEventStore.partitionOf(key));
         Set<Integer> here = new TreeSet<>(asked);
-        here.removeIf(partition -> !server.holds(partition));
+        here.removeIf(partition -> !server.reaches(partition));
         RecordedEvent event = server.store.find(request.getId(), here);
         if (event == null && refuses(asked, answers)) {
             return;
@@ -267,28 +266,8 @@ final class FakeEventStore extends EventStoreGrpc.EventStoreImplBase {
     public void readAll(ReadAllRequest request, StreamObserver<ReadResponse> answers) {
         server.readAlls.add(request);
         Set<Integer> asked = server.requestedPartitions(request.getPartitionsList());
-        if (FakeMerge.serves(server)) {
-            if (!refusesUnreadable(asked, answers)) {
-                new FakeMerge(server).read(request, answers);
-            }
-        } else if (!refuses(asked, answers)) {
-            List<PartitionEnded> ends =
-                    asked.stream().flatMap(each -> server.store.ended(each).stream()).toList();
-            List<RecordedEvent> events =
-                    after(request.getAfter(), asked).stream()
-                            .map(it ->
-                                    server.hasOrder
-                                            ? it
-                                            : it.toBuilder()
-                                                    .clearOrdinal()
-                                                    .clearCommitMicros()
-                                                    .build())
-                            .toList();
-            long limit = request.hasLimit() ? request.getLimit() : Long.MAX_VALUE;
-            send(
-                    cut(events, false, 0, false, limit),
-                    limit < events.size() ? List.of() : ends,
-                    answers);
+        if (!refuses(asked, answers)) {
+            new FakeMerge(server).read(request, answers);
         }
     }
 
@@ -371,7 +350,7 @@ final class FakeEventStore extends EventStoreGrpc.EventStoreImplBase {
     /// @return whether an error was sent
     private boolean refuses(Set<Integer> partitions, StreamObserver<?> answers) {
         for (int partition : partitions) {
-            if (!server.holds(partition)) {
+            if (!server.reaches(partition)) {
                 List<FakeServer> replicas =
                         server.cluster().stream().filter(it -> it.holds(partition)).toList();
                 server.notReplicaErrors.incrementAndGet();
@@ -458,21 +437,6 @@ final class FakeEventStore extends EventStoreGrpc.EventStoreImplBase {
         return routing.build();
     }
 
-    private List<RecordedEvent> after(Position position, Set<Integer> partitions) {
-        List<RecordedEvent> events = new ArrayList<>();
-        for (int partition : partitions) {
-            long from =
-                    position.getPartitionsList().stream()
-                            .filter(it -> it.getPartition() == partition)
-                            .mapToLong(it -> it.getSequence() + 1)
-                            .findFirst()
-                            .orElse(0);
-            List<RecordedEvent> log = server.store.partition(partition);
-            events.addAll(log.subList((int) Math.min(from, log.size()), log.size()));
-        }
-        return events;
-    }
-
     private static List<RecordedEvent> cut(
             List<RecordedEvent> all, boolean hasFrom, long from, boolean backward, long limit) {
         List<RecordedEvent> events = new ArrayList<>(all);
@@ -488,13 +452,7 @@ final class FakeEventStore extends EventStoreGrpc.EventStoreImplBase {
     }
 
     private void send(List<RecordedEvent> events, StreamObserver<ReadResponse> answers) {
-        send(events, List.of(), answers);
-    }
 
-    private void send(
-            List<RecordedEvent> events,
-            List<PartitionEnded> ends,
-            StreamObserver<ReadResponse> answers) {
         ServerCallStreamObserver<ReadResponse> call =
                 (ServerCallStreamObserver<ReadResponse>) answers;
         int[] at = {0, 0};
@@ -502,7 +460,6 @@ final class FakeEventStore extends EventStoreGrpc.EventStoreImplBase {
             while (call.isReady() && at[0] >= 0) {
                 if (at[0] >= events.size()) {
                     at[0] = -1;
-                    ends.forEach(it -> call.onNext(ReadResponse.newBuilder().setEnded(it).build()));
                     call.onCompleted();
                 } else if (at[1]++ == server.breakingAfter) {
                     at[0] = -1;
@@ -524,13 +481,10 @@ final class FakeEventStore extends EventStoreGrpc.EventStoreImplBase {
     public void subscribe(SubscribeRequest request, StreamObserver<SubscribeFrame> answers) {
         server.subscriptions.incrementAndGet();
         server.subscribes.add(request);
-        if (request.hasAll() && FakeMerge.serves(server)) {
-            if (!refusesUnreadable(FakeSubscription.partitions(server, request), answers)) {
-                new FakeMerge(server).subscribe(request, answers);
-            }
-            return;
-        }
         if (refuses(FakeSubscription.partitions(server, request), answers)) {
+            return;
+        } else if (request.getAll().getOrdered()) {
+            new FakeMerge(server).subscribe(request, answers);
             return;
         }
         FakeSubscription subscription =

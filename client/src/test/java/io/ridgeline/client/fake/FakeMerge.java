@@ -13,6 +13,7 @@ import io.ridgeline.api.v1.Direction;
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.v1.Filter;
 import io.ridgeline.api.v1.OrderStart;
+import io.ridgeline.api.v1.PartitionPosition;
 import io.ridgeline.api.v1.Position;
 import io.ridgeline.api.v1.ReadAllRequest;
 import io.ridgeline.api.v1.ReadResponse;
@@ -23,6 +24,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /// A read or subscription of all partitions in the order of ordinals. Its opaque checkpoint is `c`
 /// and the highest ordinal on the older side.
@@ -51,9 +53,9 @@ final class FakeMerge {
         };
     }
 
-    /// {@return whether the server merges the partitions for the current call}
-    static boolean serves(FakeServer server) {
-        return server.hasOrder && !LOCAL_ONLY.get();
+    /// {@return whether the current call forbids the server to fetch partitions}
+    static boolean isLocalOnly() {
+        return LOCAL_ONLY.get();
     }
 
     private void begin(OrderStart start, boolean backward) {
@@ -73,7 +75,17 @@ final class FakeMerge {
 
     /// {@return the events of the next message}
     private List<RecordedEvent> take(Position after, Filter filter, boolean backward, long limit) {
-        List<RecordedEvent> all = server.store.ordered();
+        Set<Integer> implied =
+                server.store
+                        .lineage()
+                        .ancestorsOf(
+                                after.getPartitionsList().stream()
+                                        .map(PartitionPosition::getPartition)
+                                        .toList());
+        List<RecordedEvent> all =
+                server.store.ordered().stream()
+                        .filter(it -> !implied.contains(it.getPartition()))
+                        .toList();
         List<RecordedEvent> events =
                 (backward ? all.reversed() : all)
                         .stream()

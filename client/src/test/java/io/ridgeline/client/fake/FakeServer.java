@@ -56,7 +56,6 @@ public final class FakeServer implements AutoCloseable {
     final AtomicInteger losing = new AtomicInteger();
     volatile int eventsPerMessage = 3;
     volatile boolean sharesReads;
-    volatile boolean hasOrder;
     final AtomicInteger stallsSent = new AtomicInteger();
     volatile List<Integer> stalled = List.of();
     final AtomicInteger shortReadsCalls = new AtomicInteger();
@@ -80,8 +79,9 @@ public final class FakeServer implements AutoCloseable {
     private final int port;
     private Server server;
     private volatile String members = "";
-    private volatile int lag;
     volatile boolean isSick;
+    volatile boolean isCutOff;
+    volatile int replicatedEvents = Integer.MAX_VALUE;
 
     /// Starts a server on a free port.
     public FakeServer(InMemoryEventStore store, String name) {
@@ -180,10 +180,14 @@ public final class FakeServer implements AutoCloseable {
         sharesReads = true;
     }
 
-    /// Merges and fetches partitions, and offers the cluster order. The server otherwise ignores
-    /// these requests, like one of an older release.
-    public void offerOrder() {
-        hasOrder = true;
+    /// Makes the server unable to fetch the partitions that it lacks.
+    public void cutOff() {
+        isCutOff = true;
+    }
+
+    /// Sends nothing to unordered subscribers once the store has more events than now.
+    public void stopReplicating() {
+        replicatedEvents = store.size();
     }
 
     /// Holds up ordered readers, as partitions without a quorum do. Subscribers notice a change
@@ -228,15 +232,6 @@ public final class FakeServer implements AutoCloseable {
 
     String members() {
         return members;
-    }
-
-    /// Reports watermarks that lack the last events of each partition.
-    public void lag(int events) {
-        lag = events;
-    }
-
-    int lag() {
-        return lag;
     }
 
     /// Combines servers with the same store into a cluster.
@@ -297,6 +292,11 @@ public final class FakeServer implements AutoCloseable {
         return partitions.contains(partition);
     }
 
+    /// {@return whether the current call can read a partition}
+    boolean reaches(int partition) {
+        return holds(partition) || (!isCutOff && !FakeMerge.isLocalOnly());
+    }
+
     /// {@return the partitions of a request; all if it names none}
     Set<Integer> requestedPartitions(List<Integer> named) {
         return new TreeSet<>(named.isEmpty() ? store.lineage().partitions() : named);
@@ -305,11 +305,6 @@ public final class FakeServer implements AutoCloseable {
     /// {@return the requested partitions of each `ReadAll` call; empty for all}
     public List<List<Integer>> readAlls() {
         return readAlls.stream().map(ReadAllRequest::getPartitionsList).toList();
-    }
-
-    /// {@return the requested partitions of each `Subscribe` call; empty for all}
-    public List<List<Integer>> subscribedTo() {
-        return subscribes.stream().map(it -> it.getAll().getPartitionsList()).toList();
     }
 
     /// {@return the number of requests that were refused because the server does not have the

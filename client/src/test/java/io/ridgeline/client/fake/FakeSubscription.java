@@ -2,7 +2,6 @@ package io.ridgeline.client.fake;
 
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
-import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.v1.Filter;
 import io.ridgeline.api.v1.PartitionPosition;
 import io.ridgeline.api.v1.Position;
@@ -11,7 +10,6 @@ import io.ridgeline.api.v1.SubscribeFrame;
 import io.ridgeline.api.v1.SubscribeRequest;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -95,7 +93,7 @@ final class FakeSubscription {
     }
 
     synchronized void pump() {
-        while (!ended && call.isReady()) {
+        while (!ended && call.isReady() && server.store.size() <= server.replicatedEvents) {
             List<RecordedEvent> looked = look();
             if (looked.isEmpty()) {
                 if (!request.hasStream() && reportsAnEnd()) {
@@ -147,7 +145,7 @@ final class FakeSubscription {
                 partitions.remove(partition);
                 call.onNext(SubscribeFrame.newBuilder().setPartitionEnded(end.get()).build());
                 if (request.hasAll() && request.getAll().getPartitionsCount() == 0) {
-                    follow(end.get().getChildrenList());
+                    partitions.addAll(end.get().getChildrenList());
                 } else if (partitions.isEmpty()) {
                     ended = true;
                     call.onCompleted();
@@ -156,18 +154,6 @@ final class FakeSubscription {
             }
         }
         return false;
-    }
-
-    private void follow(List<Integer> children) {
-        if (children.stream().allMatch(server::holds)) {
-            partitions.addAll(children);
-        } else {
-            ended = true;
-            call.onError(
-                    FakeEventStore.exception(
-                            InMemoryEventStore.error(ErrorCode.NOT_REPLICA, "not here", Map.of())
-                                    .getError()));
-        }
     }
 
     private List<RecordedEvent> look() {

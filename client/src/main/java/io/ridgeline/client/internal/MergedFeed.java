@@ -1,0 +1,46 @@
+package io.ridgeline.client.internal;
+
+import org.jspecify.annotations.Nullable;
+
+/// A feed of all partitions: one call to any node, which fetches the partitions that it lacks and
+/// merges them (decision 14).
+final class MergedFeed implements Feed {
+    private final ClusterMapRefresher refresher;
+    private final SingleNodeFeed messages;
+    private boolean hasAnswered;
+
+    /// @param announcesStart whether each call begins with a message that only names its start
+    MergedFeed(FeedFactory feeds, Request request, boolean endless, boolean announcesStart) {
+        refresher = feeds.refresher();
+        messages =
+                feeds.fromSingleNode(
+                        NodeSelector.forMerge(feeds.nodes(), refresher),
+                        announcesStart,
+                        request,
+                        endless);
+    }
+
+    @Override
+    public byte @Nullable [] next() {
+        byte[] message;
+        // An empty message only shows that a long search is still running.
+        do {
+            message = messages.next();
+        } while (message != null && message.length == 0);
+        if (!hasAnswered && message != null) {
+            hasAnswered = true;
+            refresher.refreshIfUnknown();
+        }
+        return message;
+    }
+
+    @Override
+    public void changeNode() {
+        messages.changeNode();
+    }
+
+    @Override
+    public void close() {
+        messages.close();
+    }
+}
