@@ -209,8 +209,6 @@ class ValueFormsTest {
                     NATIVE,
                     "export-0.1",
                     NATIVE,
-                    "export-96c591a",
-                    NATIVE,
                     "cloudevents",
                     "{\"specversion\":\"1.0\",\"source\":\"%s\",\"id\":\"1\",\"type\":\"T\",\"data\":\"ü\",\"time\":\"%s\"}");
 

@@ -15,7 +15,6 @@ import io.ridgeline.client.internal.FailureException;
 import io.ridgeline.client.internal.MetadataFields;
 import io.ridgeline.client.internal.OrdinalLayout;
 import io.ridgeline.client.internal.PositionCodec;
-import io.ridgeline.client.internal.QueriedPlaces;
 import io.ridgeline.client.internal.Slots;
 import io.ridgeline.client.internal.Traces;
 import io.ridgeline.client.internal.Utf8;
@@ -141,8 +140,9 @@ public final class Append {
                         .setQuery(query.toMessage())
                         .setClusterId(position.getClusterId());
         position.getPartitionsList().forEach(condition::setAfter);
-        if (condition.hasAfter() && after.partitions() instanceof QueriedPlaces queried) {
-            condition.getAfterBuilder().setKeyHash(queried.keyHash());
+        Integer keyHash = after.keyHash();
+        if (condition.hasAfter() && keyHash != null) {
+            condition.getAfterBuilder().setKeyHash(keyHash);
         }
         queries.add(condition.build());
         return this;
@@ -210,8 +210,7 @@ public final class Append {
     }
 
     /// Sets or cancels a timer of the current stream, without changing the stream's version. The
-    /// transaction needs no events, unless it is a part of an [AppendAcross]. It fails with
-    /// [ErrorCode#UPGRADE_REQUIRED] until all nodes support timers.
+    /// transaction needs no events, unless it is a part of an [AppendAcross].
     ///
     /// @param change at most one for each timer
     public Append timer(TimerChange change) {
@@ -449,6 +448,7 @@ public final class Append {
     }
 
     private void addTimers(AppendRequest.Builder request) {
+        // Nodes of release 0.5.0 require this condition.
         request.addConditionsBuilder()
                 .setTimersSupported(AppendCondition.TimersSupported.getDefaultInstance());
         for (StreamTimer timer : timers) {

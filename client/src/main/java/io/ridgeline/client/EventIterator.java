@@ -12,7 +12,6 @@ import io.ridgeline.client.internal.Cursor;
 import io.ridgeline.client.internal.FailureException;
 import io.ridgeline.client.internal.Feed;
 import io.ridgeline.client.internal.OrderedPlace;
-import io.ridgeline.client.internal.QueriedPlaces;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
 import java.util.Set;
@@ -208,7 +207,7 @@ public final class EventIterator implements Iterator<RecordedEvent>, AutoCloseab
             throw new IllegalStateException("take the next event before asking for the position");
         }
         return cursor.source instanceof Source.OneKey one
-                ? QueriedPlaces.mark(cursor.position(), one.partitionKey())
+                ? cursor.position().ofKey(one.partitionKey())
                 : cursor.position();
     }
 

@@ -34,17 +34,6 @@ public record NodeStatus(
         warnings = List.copyOf(warnings);
     }
 
-    /// Creates a status without warnings.
-    public NodeStatus(
-            String node,
-            String cluster,
-            String version,
-            boolean ready,
-            List<Partition> partitions,
-            List<Member> members) {
-        this(node, cluster, version, ready, partitions, members, List.of());
-    }
-
     /// The state of a partition, as the answering node sees it.
     ///
     /// @param partition its number
@@ -70,27 +59,6 @@ public record NodeStatus(
         public Partition {
             replicas = List.copyOf(replicas);
             children = List.copyOf(children);
-        }
-
-        /// Creates a partition that has not ended, and whose log version is not known.
-        public Partition(
-                int partition,
-                String coordinator,
-                long epoch,
-                long watermark,
-                List<String> replicas,
-                String role,
-                long unconfirmedEntries) {
-            this(
-                    partition,
-                    coordinator,
-                    epoch,
-                    watermark,
-                    replicas,
-                    role,
-                    unconfirmedEntries,
-                    0,
-                    List.of());
         }
     }
 

@@ -2,8 +2,10 @@ package io.ridgeline.client;
 
 import io.ridgeline.api.forms.PositionText;
 import io.ridgeline.client.internal.PositionCodec;
-import io.ridgeline.client.internal.QueriedPlaces;
+import io.ridgeline.client.internal.Slots;
+import io.ridgeline.client.internal.Utf8;
 import java.util.Collections;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -23,15 +25,26 @@ import org.jspecify.annotations.Nullable;
 /// @param partitions per partition the last sequence that was seen; those that are not named are at
 ///   their beginning. However, a place in the child of a split or merge, even before its first
 ///   event, implies that all of its ancestors were seen to their end
-public record Position(@Nullable UUID cluster, SortedMap<Integer, Place> partitions) {
+/// @param keyHash a hash of the partition key whose read has returned the position; null for any
+///   other position
+public record Position(
+        @Nullable UUID cluster, SortedMap<Integer, Place> partitions, @Nullable Integer keyHash) {
     /// The position before the first event of every partition.
     public static final Position START = new Position(null, new TreeMap<>());
 
     /// Creates a position with an unmodifiable copy of the map.
     public Position {
-        if (!(partitions instanceof QueriedPlaces)) {
-            partitions = Collections.unmodifiableSortedMap(new TreeMap<>(partitions));
-        }
+        partitions = Collections.unmodifiableSortedMap(new TreeMap<>(partitions));
+        // The text of the start is empty.
+        keyHash = partitions.isEmpty() ? null : keyHash;
+    }
+
+    /// Creates a position that is not tied to a partition key.
+    ///
+    /// @param cluster the id of the cluster; null if it is not known, and is not to be checked
+    /// @param partitions per partition the last sequence that was seen
+    public Position(@Nullable UUID cluster, SortedMap<Integer, Place> partitions) {
+        this(cluster, partitions, null);
     }
 
     /// Creates a position without a cluster id. Any cluster accepts it, provided that its
@@ -58,9 +71,25 @@ public record Position(@Nullable UUID cluster, SortedMap<Integer, Place> partiti
         if (plain.partitions.isEmpty() || !message.getPartitions(0).hasKeyHash()) {
             return plain;
         }
-        return new Position(
-                plain.cluster,
-                new QueriedPlaces(plain.partitions, message.getPartitions(0).getKeyHash()));
+        return new Position(plain.cluster, plain.partitions, message.getPartitions(0).getKeyHash());
+    }
+
+    /// {@return the same position, marked with the key that was read}
+    Position ofKey(String partitionKey) {
+        return new Position(cluster, partitions, (int) Slots.hash(Utf8.encode(partitionKey), 0));
+    }
+
+    /// {@return whether the other object is a position with the same cluster and places}
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Position that
+                && Objects.equals(cluster, that.cluster)
+                && partitions.equals(that.partitions);
+    }
+
+    @Override
+    public int hashCode() {
+        return Objects.hash(cluster, partitions);
     }
 
     /// {@return the position as text that can be stored and passed to [#parse]: the id of the
@@ -70,8 +99,8 @@ public record Position(@Nullable UUID cluster, SortedMap<Integer, Place> partiti
     @Override
     public String toString() {
         var message = PositionCodec.encode(this).toBuilder();
-        if (partitions instanceof QueriedPlaces queried) {
-            message.getPartitionsBuilderList().forEach(each -> each.setKeyHash(queried.keyHash()));
+        if (keyHash != null) {
+            message.getPartitionsBuilderList().forEach(each -> each.setKeyHash(keyHash));
         }
         return PositionText.format(message.build());
     }

@@ -36,5 +36,7 @@ class PositionTest {
                 .isEqualTo(plain)
                 .hasSameHashCodeAs(plain);
         assertThat(plain).isEqualTo(queried);
+        assertThat(queried.keyHash()).isEqualTo(0x0badcafe);
+        assertThat(plain.keyHash()).isNull();
     }
 }

@@ -62,10 +62,7 @@ public final class ImportCommand extends ClientCommand {
     @Option(
             names = "--from",
             paramLabel = "KIND",
-            description = {
-                "The kind of source: axon-jdbc, kurrentdb, cloudevents or export-0.1.",
-                "Also accepts export-96c591a, which is the same as export-0.1."
-            })
+            description = "The kind of source: axon-jdbc, kurrentdb, cloudevents or export-0.1.")
     @Nullable String from;
 
     @Option(
@@ -173,7 +170,7 @@ public final class ImportCommand extends ClientCommand {
         switch (from) {
             case null ->
                     run(new EventParser(openFile(), timestamps, idSecret), fileName, fileSize());
-            case "export-0.1", "export-96c591a" ->
+            case "export-0.1" ->
                     run(EventParser.withNullAsEmpty(openFile(), timestamps), fileName, fileSize());
             case "cloudevents" ->
                     run(

@@ -268,8 +268,7 @@ class StoredDataIT {
         try (Node target = stored.emptyNode("imported");
                 RidgelineClient client = RidgelineClient.connect("127.0.0.1:" + target.port())) {
             if (isFirstRelease) {
-                stored.run(
-                        target, "import", "--from", "export-96c591a", stored.path("export.jsonl"));
+                stored.run(target, "import", "--from", "export-0.1", stored.path("export.jsonl"));
             } else {
                 stored.run(target, "import", stored.path("export.jsonl"));
             }
