@@ -1,7 +1,6 @@
 package io.ridgeline.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
@@ -19,8 +18,6 @@ import io.ridgeline.api.v1.GetStatusResponse;
 import io.ridgeline.api.v1.NodeErasure;
 import io.ridgeline.api.v1.RejoinPartitionRequest;
 import io.ridgeline.api.v1.RejoinPartitionResponse;
-import io.ridgeline.client.Erase;
-import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.fake.FakeServer;
 import io.ridgeline.client.fake.InMemoryEventStore;
 import java.io.IOException;
@@ -35,8 +32,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Commands against a node that has a fenced replica with one erasure, and whose receipts are those
-/// of release 0.3.
+/// Commands against a node that has a fenced replica with one erasure.
 class UnfinishedErasureTest {
     private final InMemoryEventStore store = new InMemoryEventStore();
     private final FakeServer server = new FakeServer(store, "n1");
@@ -127,12 +123,6 @@ class UnfinishedErasureTest {
     }
 
     @Test
-    void theReceiptOfAnOlderNodeNamesTheSnapshots() {
-        assertThat(run("erase", "--stream=ann", "--yes", "--wait").out())
-                .contains("CONTEXT-snapshots/ID");
-    }
-
-    @Test
     void anErasureThatIsRefusedHalfwayNamesItsId() {
         isRefusedHalfway = true;
         assertThat(run("erase", "--stream=ann", "--yes", "--id=7").err())
@@ -143,16 +133,6 @@ class UnfinishedErasureTest {
     void aReceiptFromBeforeTheErasureDoesNotConfirmIt() {
         erasesAfterReceipt = true;
         assertThat(run("erase", "--stream=ann", "--receipt").exit()).isOne();
-    }
-
-    @Test
-    void anOlderNodeCannotConfirmThatSnapshotsAreErased() {
-        try (RidgelineClient client = RidgelineClient.connect(server.address())) {
-            assertThat(client.erasures().isFinished(Erase.stream("ann").keepingSnapshots()))
-                    .isTrue();
-            assertThatThrownBy(() -> client.erasures().isFinished(Erase.stream("ann")))
-                    .hasMessageContaining("CONTEXT-snapshots/ID");
-        }
     }
 
     private static <R> void answer(StreamObserver<R> call, R response) {

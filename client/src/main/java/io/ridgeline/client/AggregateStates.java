@@ -140,7 +140,7 @@ final class AggregateStates<S> {
         // The read may be older than an erasure or a skip that the bounds count.
         boolean isCurrent =
                 read.version() >= bounds.getNextVersion() - 1
-                        && read.revision().updated(bounds).equals(read.revision());
+                        && Revision.of(bounds).equals(read.revision());
         return isCurrent ? read : latest(source, read);
     }
 
@@ -163,7 +163,7 @@ final class AggregateStates<S> {
     private KnownAggregate<S> readUpTo(
             GetBoundsResponse bounds, Source.OneStream source, KnownAggregate<S> known) {
         long lastVersion = bounds.getNextVersion() - 1;
-        Revision revision = known.revision().updated(bounds);
+        Revision revision = Revision.of(bounds);
         // A stream is shorter than its state only after a restore or a last-resort repair.
         if (lastVersion < known.version() || !revision.equals(known.revision())) {
             cache.remove(source);

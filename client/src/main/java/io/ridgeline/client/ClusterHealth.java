@@ -65,7 +65,7 @@ public final class ClusterHealth {
     }
 
     /// {@return the version of Ridgeline that a node runs, such as `0.4.0`; empty if the node has
-    /// not answered} All releases up to 0.3 report `0.1.0-SNAPSHOT`.
+    /// not answered}
     ///
     /// @param node the name of the node
     public Optional<String> version(String node) {
@@ -73,7 +73,7 @@ public final class ClusterHealth {
     }
 
     /// {@return the hash of the commit that a node was built from; empty if the node has not
-    /// answered, or does not know it} Releases up to 0.3 do not know it.
+    /// answered, or does not know it}
     ///
     /// @param node the name of the node
     public Optional<String> commit(String node) {

@@ -86,10 +86,6 @@ public final class Erase {
         return new Erase(request.toBuilder().setPartitionKey(Utf8.checked(partitionKey)));
     }
 
-    boolean keepsSnapshots() {
-        return request.getKeepSnapshots();
-    }
-
     /// {@return one request, or as many as a list of events needs}
     List<EraseRequest> toRequests(boolean dryRun) {
         EraseRequest.Builder next = request.toBuilder().setDryRun(dryRun);

@@ -3,7 +3,6 @@ package io.ridgeline.client;
 import io.ridgeline.api.forms.Micros;
 import io.ridgeline.api.v1.NodeErasure;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 
 /// A report of how far each node has got with destroying erased content. It covers all erasures
@@ -14,8 +13,6 @@ import java.util.List;
 /// @param outOfReach human-readable descriptions of the places that may hold copies, and that
 ///   Ridgeline cannot reach
 public record ErasureReceipt(Instant time, List<NodeState> nodes, List<String> outOfReach) {
-    static final String UNCHECKED_SNAPSHOTS =
-            "the snapshots of Axon 4 and Pekko, which nodes of release 0.3 neither erase nor count: until the upgrade is finished, erase the stream CONTEXT-snapshots/ID, too";
 
     /// The progress of a node in destroying erased content. This type may grow in later releases.
     public enum State {
@@ -58,14 +55,10 @@ public record ErasureReceipt(Instant time, List<NodeState> nodes, List<String> o
     }
 
     static ErasureReceipt of(io.ridgeline.api.v1.ErasureReceipt message) {
-        List<String> outOfReach = new ArrayList<>(message.getOutOfReachList());
-        if (!message.getCoversSnapshots()) {
-            outOfReach.add(0, UNCHECKED_SNAPSHOTS);
-        }
         return new ErasureReceipt(
                 Micros.toInstant(message.getTimeMicros()),
                 message.getNodesList().stream().map(ErasureReceipt::node).toList(),
-                outOfReach);
+                message.getOutOfReachList());
     }
 
     private static NodeState node(NodeErasure message) {

@@ -104,24 +104,8 @@ public final class Erasures {
     ///
     /// @param events the selection, with the [id][Erase#withId] of the erasure. Without the id,
     ///   newer events count, too
-    /// @throws RidgelineException with [ErrorCode#UPGRADE_REQUIRED] if an older node may have left
-    ///   snapshots, unless the selection [keeps them][Erase#keepingSnapshots]
     public boolean isFinished(Erase events) {
-        if (preview(events).events() > 0) {
-            return false;
-        }
-        ErasureReceipt receipt = receipt();
-        if (!events.keepsSnapshots()
-                && receipt.outOfReach().contains(ErasureReceipt.UNCHECKED_SNAPSHOTS)) {
-            throw RidgelineException.of(
-                    Failure.of(
-                            ErrorCode.UPGRADE_REQUIRED,
-                            Outcome.NOTHING_HAPPENED,
-                            "cannot check "
-                                    + ErasureReceipt.UNCHECKED_SNAPSHOTS
-                                    + ", and check both selections with keepingSnapshots()"));
-        }
-        return receipt.isFinished();
+        return preview(events).events() == 0 && receipt().isFinished();
     }
 
     /// {@return a report of how far each node has got with all erasures so far} Needs the role

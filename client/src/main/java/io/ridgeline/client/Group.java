@@ -261,7 +261,7 @@ public final class Group {
 
     /// Gives this member a [placeholder][RecordedEvent#isTrimmed] for each trimmed event that the
     /// group would have delivered. By default, trimmed events are left out. The setting does not
-    /// work with a filter by tags or a query, and nodes of release 0.4 ignore it.
+    /// work with a filter by tags or a query.
     public Group reportTrimmed() {
         reportsTrimmed = true;
         return this;

@@ -406,7 +406,7 @@ public final class GroupMember implements AutoCloseable {
         private void onNotice(GroupCall call, ConsumeResponse notice) {
             OwnPositions stored = positions;
             if (notice.hasJoined()) {
-                connector.onJoined(call, notice.getJoined());
+                connector.onJoined(notice.getJoined());
             } else if (notice.hasProgress() && stored != null) {
                 stored.onProgress(notice.getProgress());
             } else if (notice.hasAssigned() && call.isOpen()) {

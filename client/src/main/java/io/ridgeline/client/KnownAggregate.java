@@ -37,14 +37,11 @@ record KnownAggregate<S>(
             return new Revision(version, erasureNotices, skippedEvents);
         }
 
-        /// {@return the revision in some bounds} Older nodes tell only the first version.
-        Revision updated(GetBoundsResponse bounds) {
-            return bounds.hasErasureNotices()
-                    ? new Revision(
-                            bounds.getFirstVersion(),
-                            bounds.getErasureNotices(),
-                            bounds.getSkippedEvents())
-                    : withFirstVersion(bounds.getFirstVersion());
+        static Revision of(GetBoundsResponse bounds) {
+            return new Revision(
+                    bounds.getFirstVersion(),
+                    bounds.getErasureNotices(),
+                    bounds.getSkippedEvents());
         }
     }
 

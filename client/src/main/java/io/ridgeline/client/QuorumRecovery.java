@@ -12,7 +12,6 @@ import io.ridgeline.api.v1.PartitionStatus;
 import io.ridgeline.api.v1.RecoverPartitionRequest;
 import io.ridgeline.api.v1.RecoverPartitionResponse;
 import io.ridgeline.api.v1.RejoinPartitionRequest;
-import io.ridgeline.client.internal.Failure;
 import io.ridgeline.client.internal.UnaryCalls;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -250,13 +249,6 @@ public final class QuorumRecovery {
                     RidgelineClient.await(
                             unaryCalls.commandAt(
                                     node, AdminGrpc.getExportReplicaMethod(), request.build()));
-            if (!page.hasErased()) {
-                throw RidgelineException.of(
-                        Failure.of(
-                                ErrorCode.UPGRADE_REQUIRED,
-                                Outcome.NOTHING_HAPPENED,
-                                node + " runs a release that cannot list its erasures"));
-            }
             for (EventKeys.Key each : page.getErased().getKeysList()) {
                 events.add(new EventKey(each.getPartitionKey(), Ids.decode(each.getId())));
             }

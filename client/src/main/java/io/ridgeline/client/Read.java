@@ -98,8 +98,7 @@ public final class Read {
     /// have this order.
     ///
     /// The read waits for the coordinators of all partitions, and fails with
-    /// [ErrorCode#QUORUM_UNAVAILABLE] if one does not answer. It fails with
-    /// [ErrorCode#UPGRADE_REQUIRED] until the upgrade from release 0.2 is finished.
+    /// [ErrorCode#QUORUM_UNAVAILABLE] if one does not answer.
     public Read ordered() {
         ordered = true;
         return this;

@@ -459,24 +459,15 @@ public final class RidgelineClient implements AutoCloseable {
 
     /// {@return the streams that have a tombstone and never had an event, which [#streams] does not
     /// list} The nodes read all their logs for this. Needs the role `operator` or `admin`.
-    ///
-    /// @throws RidgelineException with [ErrorCode#UPGRADE_REQUIRED] if an older node answers
     public List<Source.OneStream> unwrittenTombstones() {
-        return StreamLister.unwrittenTombstones(this::listStreams)
-                .orElseThrow(() ->
-                        RidgelineException.of(
-                                Failure.of(
-                                        ErrorCode.UPGRADE_REQUIRED,
-                                        Outcome.NOTHING_HAPPENED,
-                                        "a node cannot list the tombstones of streams that never had an event; upgrade it")));
+        return StreamLister.unwrittenTombstones(this::listStreams);
     }
 
     /// Looks up a stream whose partition key is its name, without a search. Needs the role
     /// `operator` or `admin`.
     ///
     /// @param name the whole name of the stream
-    /// @return the summary of the stream; empty if there is none. Nodes of release 0.2 search
-    ///   instead, and may not find it
+    /// @return the summary of the stream; empty if there is none
     public Optional<StreamPage.Summary> stream(String name) {
         ListStreamsRequest request =
                 ListStreamsRequest.newBuilder()

@@ -90,9 +90,7 @@ public final class SubscriptionBuilder {
     /// Delivers the events of [Source#all] in the [cluster order][Read#ordered], including new
     /// events. This is the default. Other sources always have this order.
     ///
-    /// While any partition has no quorum, no events arrive: see [EventHandler#onStalled]. The
-    /// subscription ends with [ErrorCode#UPGRADE_REQUIRED] until the upgrade from release 0.2 is
-    /// finished.
+    /// While any partition has no quorum, no events arrive: see [EventHandler#onStalled].
     public SubscriptionBuilder ordered() {
         ordered = source instanceof Source.Everything;
         return this;
@@ -216,8 +214,7 @@ public final class SubscriptionBuilder {
     /// [#ordered].
     ///
     /// Trimmed events lose their tags, so the subscription ends with [ErrorCode#INVALID_REQUEST] if
-    /// it selects by tags or a query. At a node of release 0.4, it ends with
-    /// [ErrorCode#UPGRADE_REQUIRED].
+    /// it selects by tags or a query.
     ///
     /// @throws IllegalStateException unless the source is [Source#all]
     public SubscriptionBuilder reportTrimmed() {

@@ -17,8 +17,7 @@ import java.util.Optional;
 /// Lists pending timers, and lets operators cancel, fire and resume them. Applications set and
 /// cancel timers in an [Append]. Thread-safe.
 ///
-/// All methods block, are safe to repeat, and throw [RidgelineException], with
-/// [ErrorCode#UPGRADE_REQUIRED] if a node runs a release without timers. Lists need the role
+/// All methods block, are safe to repeat, and throw [RidgelineException]. Lists need the role
 /// `reader` or `operator`, and include everything that was acknowledged before the call. Commands
 /// need the role `operator`, and are audited.
 public final class Timers {
@@ -105,22 +104,11 @@ public final class Timers {
     }
 
     private <Q, R> R send(MethodDescriptor<Q, R> method, Q request, boolean isCommand) {
-        try {
-            return RidgelineException.await(
-                    calls.lengthy(method, request, isCommand),
-                    Failure.of(
-                            ErrorCode.CANCELLED,
-                            isCommand ? Outcome.UNKNOWN : Outcome.NOTHING_HAPPENED,
-                            "interrupted while waiting"));
-        } catch (RidgelineException e) {
-            if (e.code() != ErrorCode.UNKNOWN_METHOD) {
-                throw e;
-            }
-            throw RidgelineException.of(
-                    Failure.of(
-                            ErrorCode.UPGRADE_REQUIRED,
-                            e.outcome(),
-                            "the node runs a release without timers; upgrade all nodes, and run 'ridgeline upgrade finish'"));
-        }
+        return RidgelineException.await(
+                calls.lengthy(method, request, isCommand),
+                Failure.of(
+                        ErrorCode.CANCELLED,
+                        isCommand ? Outcome.UNKNOWN : Outcome.NOTHING_HAPPENED,
+                        "interrupted while waiting"));
     }
 }

@@ -64,14 +64,6 @@ public final class Users {
                         calls.askAny(
                                 UsersGrpc.getListUsersMethod(),
                                 ListUsersRequest.newBuilder().setWithDefinitions(true).build()));
-        if (response.getDefinitionsCount() == 0
-                && !response.getUsersList().stream().allMatch(UserInfo::getFromFile)) {
-            throw RidgelineException.of(
-                    Failure.of(
-                            ErrorCode.UPGRADE_REQUIRED,
-                            Outcome.NOTHING_HAPPENED,
-                            "the node runs a release that cannot save its users; upgrade it"));
-        }
         return response.getDefinitionsList();
     }
 

@@ -81,15 +81,6 @@ class ShortReadsTest {
     }
 
     @Test
-    void anOlderNodeIsAskedOnce() {
-        assertThat(read(1)).hasSize(1);
-        assertThat(read(2)).hasSize(2);
-
-        assertThat(server.shortReadsCalls()).isOne();
-        assertThat(ownCalls()).isEqualTo(2);
-    }
-
-    @Test
     void aReadIsRepeatedAfterItsCallWasLost() {
         server.shareReads();
         server.loseAnswers(1);

@@ -11,8 +11,6 @@ import java.util.List;
 /// @param version the release number, such as `0.4.0`
 /// @param commit the full hash of the commit that it was built from; empty if not known
 public record Release(String version, String commit) {
-    /// The version that all releases up to 0.3 report.
-    private static final String UNNUMBERED = "0.1.0-SNAPSHOT";
 
     private static final int SHORT_COMMIT_LENGTH = 8;
 
@@ -41,9 +39,6 @@ public record Release(String version, String commit) {
 
     /// {@return the text for people, such as `0.4.0 (1a2b3c4d)`}
     public String describe() {
-        if (version.equals(UNNUMBERED)) {
-            return "0.3 or older";
-        }
         String shortCommit = commit.substring(0, Math.min(commit.length(), SHORT_COMMIT_LENGTH));
         return commit.isEmpty() ? version : version + " (" + shortCommit + ")";
     }

@@ -26,9 +26,4 @@ class ReleaseTest {
             assertThat(release.describe()).isEqualTo("0.4.0");
         }
     }
-
-    @Test
-    void theVersionOfUnnumberedReleasesIsNotMistakenForTheFirstRelease() {
-        assertThat(new Release("0.1.0-SNAPSHOT", "").describe()).isEqualTo("0.3 or older");
-    }
 }

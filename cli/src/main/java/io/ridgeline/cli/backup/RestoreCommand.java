@@ -83,7 +83,7 @@ public final class RestoreCommand extends BackupSubcommand {
         RestorePlan plan = plan(chain);
         IncompleteTransactions cut;
         CommandTally tally;
-        boolean isPaused;
+        boolean isPaused = true;
         long lostEarlier;
         Optional<UserRestore> users = UserRestore.of(chain);
         if (addsUsers && users.isEmpty()) {
@@ -93,8 +93,7 @@ public final class RestoreCommand extends BackupSubcommand {
         try (RidgelineClient client = server.connectPatiently(terminal())) {
             // An unfit cluster is refused before all files are read.
             new Restorer(client, plan).check();
-            RetentionPauseCheck pause = new RetentionPauseCheck(client, terminal());
-            isPaused = pause.isSupported();
+
             if (addsUsers) {
                 users = users.map(all -> all.missingIn(client.users()));
             }
@@ -114,7 +113,7 @@ public final class RestoreCommand extends BackupSubcommand {
                 progress.printing(() -> consent.require(tally, terminal()));
                 new Restorer(client, plan).restore(counter(progress));
                 progress.close();
-                isPaused = isPaused && pause.isConfirmed();
+                isPaused = new RetentionPauseCheck(client, terminal()).isConfirmed();
                 repeatErasures(client, checked.gaps().erasedLater());
                 if (addsUsers) {
                     consent.require(users.orElseThrow().addTo(client.users()), terminal());

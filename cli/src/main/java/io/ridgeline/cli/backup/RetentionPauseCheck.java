@@ -1,33 +1,11 @@
 package io.ridgeline.cli.backup;
 
 import io.ridgeline.cli.output.Terminal;
-import io.ridgeline.client.NodeStatus;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.RidgelineException;
-import java.util.List;
 
 /// Checks that the target of a restore pauses retention, and warns otherwise.
 record RetentionPauseCheck(RidgelineClient client, Terminal terminal) {
-    /// The first protocol version whose nodes pause.
-    private static final int PROTOCOL_MIN = 7;
-
-    /// {@return whether all nodes can pause} Any of them may come to enforce the rules.
-    boolean isSupported() {
-        List<String> older =
-                client.status().members().stream()
-                        .filter(member ->
-                                member.protocol()
-                                        .filter(range -> range.max() >= PROTOCOL_MIN)
-                                        .isEmpty())
-                        .map(NodeStatus.Member::node)
-                        .toList();
-        if (!older.isEmpty()) {
-            warn(
-                    "the nodes %s run an older or unknown release, and may not pause retention"
-                            .formatted(older));
-        }
-        return older.isEmpty();
-    }
 
     /// {@return whether the cluster reports a pause} A doubt about the clock alone is none.
     boolean isConfirmed() {

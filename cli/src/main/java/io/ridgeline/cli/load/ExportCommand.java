@@ -6,18 +6,14 @@ import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.admin.json.JsonLines;
 import io.ridgeline.cli.command.ClientCommand;
 import io.ridgeline.cli.output.Progress;
-import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.EventIterator;
-import io.ridgeline.client.PendingTimer;
 import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RidgelineClient;
-import io.ridgeline.client.RidgelineException;
 import io.ridgeline.client.Source;
 import io.ridgeline.client.StreamPage;
 import io.ridgeline.spi.storage.Condition;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 
 @Command(
@@ -77,18 +73,10 @@ public final class ExportCommand extends ClientCommand {
         return 0;
     }
 
-    private List<JsonFields> unwrittenTombstones(RidgelineClient client) {
-        try {
-            return client.unwrittenTombstones().stream()
-                    .map(each -> end(each.stream(), each.partitionKey(), -1, InputEvent.TOMBSTONE))
-                    .toList();
-        } catch (RidgelineException e) {
-            if (e.code() != ErrorCode.UPGRADE_REQUIRED) {
-                throw e;
-            }
-            terminal().warn(e.code().name(), "tombstones may be missing: " + e.getMessage());
-            return List.of();
-        }
+    private static List<JsonFields> unwrittenTombstones(RidgelineClient client) {
+        return client.unwrittenTombstones().stream()
+                .map(each -> end(each.stream(), each.partitionKey(), -1, InputEvent.TOMBSTONE))
+                .toList();
     }
 
     /// {@return the number of placeholders of lost events, which belong to no stream of a client}
@@ -114,17 +102,8 @@ public final class ExportCommand extends ClientCommand {
     /// Prints the timers as they were at the end of the events, since they go on firing meanwhile.
     private static void printTimers(
             RidgelineClient client, String checkpoint, JsonLines lines, Progress progress) {
-        Stream<PendingTimer> timers;
-        try {
-            timers = client.timers().list().atCheckpoint(checkpoint).stream();
-        } catch (RidgelineException e) {
-            // A cluster has no timers until all of its nodes know them.
-            if (e.code() == ErrorCode.UPGRADE_REQUIRED) {
-                return;
-            }
-            throw e;
-        }
-        timers.forEach(timer -> progress.printing(() -> lines.print(TimerLine.of(timer))));
+        client.timers().list().atCheckpoint(checkpoint).stream()
+                .forEach(timer -> progress.printing(() -> lines.print(TimerLine.of(timer))));
     }
 
     private static JsonFields end(StreamPage.Summary stream, String type) {

@@ -7,7 +7,6 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.protobuf.StatusProto;
 import io.ridgeline.api.forms.ErrorKinds;
-import io.ridgeline.api.v1.AppendCondition;
 import io.ridgeline.api.v1.Error;
 import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.Outcome;
@@ -42,10 +41,6 @@ public record Failure(ErrorCode code, Outcome outcome, String message, Map<Strin
     /// its list before it closes the gRPC server, and its executor still reads that list.
     private static final String STOPPED_EXECUTOR =
             "java.lang.IndexOutOfBoundsException - Index 0 out of bounds for length 0";
-
-    /// The end of the text with which a node refuses the condition of a request with timers.
-    private static final String TIMERS_UNKNOWN =
-            "does not know kind " + AppendCondition.TIMERS_SUPPORTED_FIELD_NUMBER;
 
     /// Copies the details.
     public Failure {
@@ -116,12 +111,6 @@ public record Failure(ErrorCode code, Outcome outcome, String message, Map<Strin
 
     private static Failure of(
             ErrorCode code, boolean sent, String message, Map<String, String> details) {
-        if (code == ErrorCode.INVALID_REQUEST && message.endsWith(TIMERS_UNKNOWN)) {
-            return of(
-                    ErrorCode.UPGRADE_REQUIRED,
-                    Outcome.NOTHING_HAPPENED,
-                    "the node runs a release without timers; upgrade all nodes, and run 'ridgeline upgrade finish'");
-        }
         Outcome outcome =
                 code == ErrorCode.UNAVAILABLE && sent ? Outcome.UNKNOWN : outcomeOfAttempt(code);
         return new Failure(code, outcome, message, details);

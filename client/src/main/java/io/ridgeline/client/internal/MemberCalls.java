@@ -10,16 +10,12 @@ import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
-import io.ridgeline.api.v1.AdminGrpc;
-import io.ridgeline.api.v1.GetNodeDetailsRequest;
-import io.ridgeline.api.v1.NodeDetails;
 import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.Outcome;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 
 /// Asks a member by its name, and checks that no other node has answered in its place. This happens
@@ -35,9 +31,6 @@ public final class MemberCalls {
     private static final Context.Key<AtomicReference<String>> ANSWERER = Context.key("answerer");
 
     private final UnaryCalls calls;
-
-    /// The names of nodes of release 0.2, whose answers lack the header, by address.
-    private final Map<String, String> olderNodes = new ConcurrentHashMap<>();
 
     public MemberCalls(UnaryCalls calls) {
         this.calls = calls;
@@ -62,31 +55,11 @@ public final class MemberCalls {
         } finally {
             listening.detach(before);
         }
-        return answer.handle((result, failed) -> failed == null)
-                .thenCompose(succeeded -> {
-                    String named = Objects.requireNonNull(answerer.get());
-                    return named.isEmpty() && succeeded
-                            ? nameAt(address, timeout)
-                            : CompletableFuture.completedFuture(named);
-                })
+        return answer.handle((result, failed) -> Objects.requireNonNull(answerer.get()))
                 .thenCompose(found ->
                         found.isEmpty() || found.equals(name)
                                 ? answer
                                 : CompletableFuture.failedFuture(wrongNode(name, address, found)));
-    }
-
-    private CompletableFuture<String> nameAt(String address, Duration timeout) {
-        String known = olderNodes.get(address);
-        if (known != null) {
-            return CompletableFuture.completedFuture(known);
-        }
-        return calls.askOnce(
-                        AdminGrpc.getGetNodeDetailsMethod(),
-                        GetNodeDetailsRequest.getDefaultInstance(),
-                        address,
-                        timeout)
-                .thenApply(NodeDetails::getNode)
-                .thenApply(name -> olderNodes.computeIfAbsent(address, any -> name));
     }
 
     private static FailureException wrongNode(String name, String address, String found) {

@@ -16,22 +16,17 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /// The short reads to one node, which share a long-lived call. Reads that gather while the event
-/// loop is busy travel in one message. Everything but [#submit] and [#isSupported] runs on that
-/// loop.
+/// loop is busy travel in one message. Everything but [#submit] runs on that loop.
 final class ReadPipeline {
     /// With this many reads of the largest size, a message is just within the server's limit.
     private static final int MESSAGE_READS_MAX = 250;
 
     /// With more, the server would stop taking requests, so that reads which wait delay others.
     private static final int UNANSWERED_MAX = 1_000;
-
-    /// The time after which an older node is asked again, since it may have been upgraded.
-    private static final long UNSUPPORTED_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final Node node;
     private final EventLoop loop;
@@ -42,7 +37,6 @@ final class ReadPipeline {
     private final Set<SharedCall> calls = new HashSet<>();
 
     private @Nullable SharedCall current;
-    private volatile @Nullable Long unsupportedUntilNanos;
 
     ReadPipeline(Node node, EventLoop loop) {
         this.node = node;
@@ -56,12 +50,6 @@ final class ReadPipeline {
                 .flatMap(call -> call.unanswered.keySet().stream().limit(1))
                 .findFirst()
                 .orElse(null);
-    }
-
-    /// {@return false if the node has lately not known the shared call}
-    boolean isSupported() {
-        Long until = unsupportedUntilNanos;
-        return until == null || System.nanoTime() - until > 0;
     }
 
     void submit(PendingRead read) {
@@ -199,12 +187,8 @@ final class ReadPipeline {
             if (equals(current)) {
                 current = null;
             }
-            ShortReadAnswer answer = ShortReadAnswer.NOT_SHARED;
-            if (status.getCode() == Status.Code.UNIMPLEMENTED) {
-                unsupportedUntilNanos = System.nanoTime() + UNSUPPORTED_NANOS;
-            } else {
-                answer = new ShortReadAnswer.Failed(Failure.of(status, trailers, false));
-            }
+            ShortReadAnswer answer =
+                    new ShortReadAnswer.Failed(Failure.of(status, trailers, false));
             for (PendingRead read : unanswered.values()) {
                 read.complete(answer);
             }

@@ -42,9 +42,7 @@ final class ShortReads {
         if (pipeline == null) {
             pipeline = pipelines.computeIfAbsent(node, key -> new ReadPipeline(key, loop));
         }
-        if (!pipeline.isSupported()) {
-            return null;
-        }
+
         if (timeoutNanos > 0) {
             read.setTimeoutMillis(
                     (int)

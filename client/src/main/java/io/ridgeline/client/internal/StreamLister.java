@@ -12,7 +12,6 @@ import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.NavigableMap;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -63,19 +62,17 @@ public final class StreamLister {
                         .build());
     }
 
-    /// {@return all streams that have only a tombstone; no list if a node cannot find them}
+    /// {@return all streams that have only a tombstone}
     ///
     /// @param anyNode sends a request to a node that accepts it
-    public static Optional<List<Source.OneStream>> unwrittenTombstones(
+    public static List<Source.OneStream> unwrittenTombstones(
             Function<ListStreamsRequest, ListStreamsResponse> anyNode) {
         Set<Source.OneStream> streams = new LinkedHashSet<>();
         ListStreamsRequest.Builder next =
                 ListStreamsRequest.newBuilder().setUnwrittenTombstones(true);
         do {
             ListStreamsResponse page = anyNode.apply(next.build());
-            if (!page.getUnwrittenTombstones()) {
-                return Optional.empty();
-            }
+
             page.getStreamsList()
                     .forEach(each ->
                             streams.add(
@@ -83,7 +80,7 @@ public final class StreamLister {
                                             each.getStream(), each.getPartitionKey())));
             next.setPageToken(page.getNextPageToken());
         } while (!next.getPageToken().isEmpty());
-        return Optional.of(List.copyOf(streams));
+        return List.copyOf(streams);
     }
 
     private StreamPage byName(String token, StreamName after) {

@@ -185,7 +185,7 @@ final class FakeEventStore extends EventStoreGrpc.EventStoreImplBase {
     public StreamObserver<ShortReadsRequest> shortReads(
             StreamObserver<ShortReadsResponse> answers) {
         server.shortReadsCalls.incrementAndGet();
-        return server.sharesReads ? new FakeShortReads(server, answers) : super.shortReads(answers);
+        return new FakeShortReads(server, answers);
     }
 
     @Override
@@ -411,7 +411,7 @@ final class FakeEventStore extends EventStoreGrpc.EventStoreImplBase {
     }
 
     static GetRoutingResponse routing(FakeServer server) {
-        GetRoutingResponse.Builder routing = GetRoutingResponse.newBuilder();
+        GetRoutingResponse.Builder routing = GetRoutingResponse.newBuilder().setSick(server.isSick);
         Lineage lineage;
         synchronized (server.store) {
             lineage = server.store.lineage();

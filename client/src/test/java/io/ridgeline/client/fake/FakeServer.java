@@ -175,7 +175,8 @@ public final class FakeServer implements AutoCloseable {
         breakingAfter = messageCount;
     }
 
-    /// Serves `ShortReads`, which the server otherwise lacks, like one of an older release.
+    /// Answers reads of streams on the shared call. The server otherwise leaves all reads to calls
+    /// of their own.
     public void shareReads() {
         sharesReads = true;
     }
@@ -201,7 +202,7 @@ public final class FakeServer implements AutoCloseable {
         return stallsSent.get();
     }
 
-    /// {@return the number of `ShortReads` calls, including refused ones}
+    /// {@return the number of `ShortReads` calls}
     public int shortReadsCalls() {
         return shortReadsCalls.get();
     }

@@ -28,23 +28,29 @@ final class FakeShortReads implements StreamObserver<ShortReadsRequest> {
 
     @Override
     public void onNext(ShortReadsRequest request) {
-        if (server.losing.getAndUpdate(it -> Math.max(0, it - 1)) > 0) {
+        if (server.sharesReads && server.losing.getAndUpdate(it -> Math.max(0, it - 1)) > 0) {
             answers.onError(Status.UNAVAILABLE.withDescription("lost").asException());
             return;
         }
         ShortReadsResponse.Builder response = ShortReadsResponse.newBuilder();
         // The last read first: clients must not rely on the order.
         request.getReadsList().reversed().forEach(read -> response.addResults(result(read)));
-        server.answer(() -> {
-            synchronized (answers) {
-                answers.onNext(response.build());
-            }
-        });
+        Runnable answer =
+                () -> {
+                    synchronized (answers) {
+                        answers.onNext(response.build());
+                    }
+                };
+        if (server.sharesReads) {
+            server.answer(answer);
+        } else {
+            answer.run();
+        }
     }
 
     private ShortReadResult result(ShortRead read) {
         ShortReadResult.Builder result = ShortReadResult.newBuilder().setId(read.getId());
-        if (!read.hasStream()) {
+        if (!server.sharesReads || !read.hasStream()) {
             return result.build();
         }
         ReadStreamRequest request = read.getStream();

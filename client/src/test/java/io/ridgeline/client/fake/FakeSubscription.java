@@ -9,6 +9,7 @@ import io.ridgeline.api.v1.RecordedEvent;
 import io.ridgeline.api.v1.SubscribeFrame;
 import io.ridgeline.api.v1.SubscribeRequest;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -172,13 +173,17 @@ final class FakeSubscription {
             }
             return found;
         }
-        for (int i : partitions) {
-            List<RecordedEvent> log = server.store.partition(i);
-            while (next[i] < log.size() && found.size() < server.eventsPerMessage) {
-                found.add(log.get((int) next[i]++));
-            }
-        }
-        return found;
+        List<RecordedEvent> merged =
+                partitions.stream()
+                        .flatMap(i ->
+                                server.store.partition(i).stream()
+                                        .skip(next[i])
+                                        .limit(server.eventsPerMessage))
+                        .sorted(Comparator.comparingLong(RecordedEvent::getOrdinal))
+                        .limit(server.eventsPerMessage)
+                        .toList();
+        merged.forEach(event -> next[event.getPartition()]++);
+        return merged;
     }
 
     private Position position() {

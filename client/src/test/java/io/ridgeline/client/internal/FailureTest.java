@@ -18,19 +18,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class FailureTest {
-    @Test
-    void aNodeThatDoesNotKnowTimersNeedsAnUpgrade() {
-        Failure failure =
-                Failure.of(
-                        io.ridgeline.api.v1.Error.newBuilder()
-                                .setCode(io.ridgeline.api.v1.ErrorCode.INVALID_REQUEST)
-                                .setMessage("conditions: this server does not know kind 3")
-                                .build());
-
-        assertThat(failure.code()).isEqualTo(ErrorCode.UPGRADE_REQUIRED);
-        assertThat(failure.outcome()).isEqualTo(Outcome.NOTHING_HAPPENED);
-        assertThat(failure.message()).contains("without timers", "upgrade finish");
-    }
 
     /// gRPC reports this status if the connection closes while it writes the request.
     @Test

@@ -189,10 +189,6 @@ public final class AppendRequestParser {
         TraceHeaders trace = named.isEmpty() ? arrival.trace() : named;
         if (timers != null) {
             Require.valid(
-                    conditions != null && conditions.asksForTimers(),
-                    "timers",
-                    "need the condition timers_supported, without which an older node would ignore them");
-            Require.valid(
                     !areParts || !read.isEmpty(),
                     "timers",
                     "need an event in their part of a transaction over several keys");

@@ -50,7 +50,6 @@ final class ConditionParser {
     private final List<QueryCondition> queries = new ArrayList<>();
     private final List<Integer> keyHashes = new ArrayList<>(0);
     private long queryBytes;
-    private boolean asksForTimers;
     private @Nullable UUID cluster;
 
     /// A condition without its partition key, which may follow later in the message.
@@ -83,10 +82,7 @@ final class ConditionParser {
                     queries.add(parseQueryCondition());
                     in.leave(outer);
                 }
-                case TIMERS_SUPPORTED_FIELD_NUMBER -> {
-                    in.skip();
-                    asksForTimers = true;
-                }
+                case TIMERS_SUPPORTED_FIELD_NUMBER -> in.skip();
                 default -> throw invalid("conditions", "this server does not know kind " + field);
             }
         }
@@ -116,11 +112,6 @@ final class ConditionParser {
             throw invalid("skipped_events", "above 2^63");
         }
         expectations.add(new StreamExpectation(stream, new Expectation.SkippedAtMost(count)));
-    }
-
-    /// {@return whether there is the condition that makes older nodes refuse timers}
-    boolean asksForTimers() {
-        return asksForTimers;
     }
 
     /// {@return all conditions, the cheap ones first}

@@ -141,9 +141,11 @@ class TimerParserTest {
     }
 
     @Test
-    void timersNeedTheConditionThatOlderNodesRefuse() throws Exception {
-        assertThat(refusalOf(request("timers { " + TIMER + "cancel {} }")))
-                .contains("timers_supported");
+    void theConditionOfTimersIsAcceptedButNotNeeded() throws Exception {
+        String timers = "timers { " + TIMER + "cancel {} }";
+
+        assertThat(parse(request(timers)).transaction()).isNotNull();
+        assertThat(parse(request(SUPPORTED + timers)).transaction()).isNotNull();
     }
 
     @Test
