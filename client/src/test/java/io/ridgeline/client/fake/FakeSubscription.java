@@ -137,7 +137,7 @@ final class FakeSubscription {
 
     /// {@return whether a partition that was sent completely has ended}
     private boolean reportsAnEnd() {
-        for (int partition : partitions) {
+        for (int partition : List.copyOf(partitions)) {
             var end =
                     server.store
                             .ended(partition)
