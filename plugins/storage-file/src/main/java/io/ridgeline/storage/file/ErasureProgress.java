@@ -3,7 +3,9 @@ package io.ridgeline.storage.file;
 import io.ridgeline.storage.file.disk.ChecksummedFile;
 import io.ridgeline.storage.file.disk.Disk;
 import io.ridgeline.storage.file.manifest.BucketFolder;
+import io.ridgeline.storage.file.manifest.DroppedLogs;
 import java.io.IOException;
+import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.Map;
@@ -92,7 +94,7 @@ final class ErasureProgress {
         try {
             @Nullable ByteBuffer content = ChecksummedFile.read(disk, folder.path(NAME));
             state = content == null ? State.NONE : decode(content);
-        } catch (IOException e) {
+        } catch (IOException | BufferUnderflowException e) {
             // All erasures are checked again.
             mayBeAhead = true;
         }
@@ -182,12 +184,11 @@ final class ErasureProgress {
         for (int left = in.getInt(); left > 0; left--) {
             unsettled.add(in.getLong());
         }
-        byte[] bits = new byte[in.getInt()];
-        in.get(bits);
+        BitSet destroyedLogs = DroppedLogs.readIds(in);
         Map<Integer, Erased> logs = new TreeMap<>();
         while (in.hasRemaining()) {
             logs.put(in.getInt(), new Erased(in.getLong(), in.getLong()));
         }
-        return new State(firstUnchecked, unsettled, BitSet.valueOf(bits), logs);
+        return new State(firstUnchecked, unsettled, destroyedLogs, logs);
     }
 }

@@ -14,6 +14,7 @@ import io.ridgeline.storage.file.disk.Disk;
 import io.ridgeline.storage.file.manifest.BucketFolder;
 import io.ridgeline.storage.file.segment.Records;
 import java.io.IOException;
+import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.List;
@@ -72,8 +73,10 @@ final class TrimmedSpace {
         this.savedAt = disk.nanoTime();
         try {
             load();
-        } catch (IOException e) {
+        } catch (IOException | BufferUnderflowException e) {
             // All trims are counted again.
+            progress.clear();
+            bytesBySegment.clear();
         }
     }
 

@@ -4,6 +4,7 @@ import io.ridgeline.spi.storage.LogPosition;
 import io.ridgeline.storage.file.disk.ChecksummedFile;
 import io.ridgeline.storage.file.disk.Disk;
 import java.io.IOException;
+import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.HashMap;
@@ -47,18 +48,26 @@ final class Watermarks {
         Saved newest = new Saved(0, Map.of());
         for (String name : NAMES) {
             @Nullable ByteBuffer content = ChecksummedFile.read(disk, folder + "/" + name);
-            if (content != null && content.getLong(0) > newest.change) {
-                long change = content.getLong();
-                Map<Integer, LogPosition> byLog = new HashMap<>();
-                while (content.hasRemaining()) {
-                    byLog.put(
-                            content.getInt(),
-                            new LogPosition(content.getLong(), content.getLong()));
-                }
-                newest = new Saved(change, byLog);
+            Saved saved = content == null ? null : decode(content);
+            if (saved != null && saved.change > newest.change) {
+                newest = saved;
             }
         }
         return newest;
+    }
+
+    /// {@return null if the content is malformed}
+    private static @Nullable Saved decode(ByteBuffer content) {
+        try {
+            long change = content.getLong();
+            Map<Integer, LogPosition> byLog = new HashMap<>();
+            while (content.hasRemaining()) {
+                byLog.put(content.getInt(), new LogPosition(content.getLong(), content.getLong()));
+            }
+            return new Saved(change, byLog);
+        } catch (BufferUnderflowException | IllegalArgumentException _) {
+            return null;
+        }
     }
 
     /// Writes the first file of a bucket that has none.

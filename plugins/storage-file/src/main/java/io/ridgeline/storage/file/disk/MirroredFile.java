@@ -39,7 +39,7 @@ public final class MirroredFile {
     private void readCopy(int i) throws IOException {
         String path = folder + "/" + names[i];
         @Nullable ByteBuffer copy = ChecksummedFile.read(disk, path);
-        if (copy == null) {
+        if (copy == null || copy.remaining() < Long.BYTES) {
             isUnreadable[i] = disk.exists(path);
             return;
         }

@@ -97,6 +97,9 @@ final class BlockReader implements AutoCloseable {
             blockCount = end.getLong(24);
             directory = end.getLong(32);
             filterBlocks = end.getLong(40);
+            if (summaryBytes < 0 || !partsFit(footer - summaryBytes)) {
+                throw damaged("footer");
+            }
             summary = access(() -> copy(footer - summaryBytes, summaryBytes));
             if (end.getInt(48) != checksum(summary.duplicate())) {
                 throw damaged("summary");
@@ -107,6 +110,16 @@ final class BlockReader implements AutoCloseable {
                 mapping.close();
             }
         }
+    }
+
+    /// {@return whether the Bloom filter and the directory lie before the summary}
+    private boolean partsFit(long summaryAt) {
+        return directory >= 0
+                && directory <= summaryAt
+                && filterBlocks > 0
+                && filterBlocks <= directory / BloomFilter.BLOCK_BYTES
+                && blockCount >= 0
+                && blockCount <= (summaryAt - directory) / DIRECTORY_ENTRY_BYTES;
     }
 
     private <T extends @Nullable Object> T access(Supplier<T> reader) {
@@ -129,6 +142,14 @@ final class BlockReader implements AutoCloseable {
         CRC32C crc = new CRC32C();
         crc.update(content);
         return (int) crc.getValue();
+    }
+
+    /// Closes a file whose summary its table cannot use.
+    ///
+    /// @return the exception to throw
+    DamagedIndexException refuseSummary() {
+        close();
+        return damaged("summary");
     }
 
     DamagedIndexException damaged(String part) {

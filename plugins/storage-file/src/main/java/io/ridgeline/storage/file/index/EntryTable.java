@@ -61,6 +61,9 @@ final class EntryTable implements AutoCloseable {
     EntryTable(Disk disk, String path) throws IOException {
         blocks = new BlockReader(disk, path);
         ByteBuffer summary = blocks.summary();
+        if (summary.remaining() % Range.BYTES != 0) {
+            throw blocks.refuseSummary();
+        }
         while (summary.hasRemaining()) {
             Range range =
                     new Range(
@@ -69,6 +72,9 @@ final class EntryTable implements AutoCloseable {
                             summary.getLong(),
                             summary.getLong(),
                             summary.getLong());
+            if (range.firstIndex < 0 || range.lastIndex < range.firstIndex) {
+                throw blocks.refuseSummary();
+            }
             ranges.put(range.logId, range);
         }
         logIds = ranges.keySet().stream().mapToInt(Integer::intValue).toArray();
@@ -170,7 +176,7 @@ final class EntryTable implements AutoCloseable {
     private BlockReader.Block read(int place, long index, boolean isPrefetched) {
         long distance = index - rangesInOrder[place].firstIndex;
         long number = blockNumber(place, index);
-        if (number >= blocks.blockCount()) {
+        if (number < 0 || number >= blocks.blockCount()) {
             throw blocks.damaged("directory");
         }
         BlockReader.Block block =
@@ -190,8 +196,11 @@ final class EntryTable implements AutoCloseable {
         }
         Block block = new Block(blockOfSequence(range, sequence));
         int row = block.count - 1;
-        while (block.firstSequences[row] > sequence) {
+        while (row >= 0 && block.firstSequences[row] > sequence) {
             row--;
+        }
+        if (row < 0) {
+            throw blocks.damaged("content of a block");
         }
         return block.firstIndex + row;
     }
@@ -283,6 +292,9 @@ final class EntryTable implements AutoCloseable {
             BlockContent content = new BlockContent(encoded.bytes());
             try {
                 count = (int) content.unsigned();
+                if (count < 1 || count > LARGE_BLOCK_ROWS) {
+                    throw blocks.damaged("content of a block");
+                }
                 locations = new long[count];
                 lengths = new int[count];
                 eventCounts = new int[count];

@@ -71,6 +71,9 @@ final class NameTable implements AutoCloseable {
     }
 
     private ByteBuffer block(long number) {
+        if (number < 0 || number >= blocks.blockCount()) {
+            throw blocks.damaged("directory");
+        }
         ByteBuffer block = blocks.block(number).bytes();
         if (block.getLong(BlockReader.FIRST_KEY) + block.getLong(BlockReader.FIRST_SECOND)
                 != number) {
@@ -137,14 +140,28 @@ final class NameTable implements AutoCloseable {
             }
         }
 
+        /// {@return the number of the bytes that follow in the group}
+        private int readLength() {
+            long length = Varints.get(group);
+            if (length < 0 || length > group.remaining()) {
+                throw new BufferUnderflowException();
+            }
+            return (int) length;
+        }
+
         private void readRow() {
             int logId = (int) Varints.get(group);
             long index = Varints.get(group);
-            int shared = (int) Varints.get(group);
-            int rest = (int) Varints.get(group);
-            byte[] stream = Arrays.copyOf(row == null ? EMPTY : row.stream, shared + rest);
+            byte[] previous = row == null ? EMPTY : row.stream;
+            long sharedBytes = Varints.get(group);
+            int rest = readLength();
+            if (sharedBytes < 0 || sharedBytes > previous.length) {
+                throw blocks.damaged("content of a block");
+            }
+            int shared = (int) sharedBytes;
+            byte[] stream = Arrays.copyOf(previous, shared + rest);
             group.get(stream, shared, rest);
-            int keyLength = (int) Varints.get(group);
+            int keyLength = readLength();
             byte[] key = keyLength == 0 ? stream : new byte[keyLength];
             group.get(key, 0, keyLength);
             row = new NameRow(logId, stream, key, index);

@@ -45,7 +45,11 @@ final class PostingTable implements AutoCloseable {
         this.isDense = blocks.version() >= BlockReader.DENSE_VERSION;
         this.hasLocations = blocks.version() == BlockReader.LOCATED_VERSION;
         this.storesThird = storesThird(kind, isDense);
-        this.idRange = IdRange.decode(blocks.summary());
+        try {
+            this.idRange = IdRange.decode(blocks.summary());
+        } catch (BufferUnderflowException _) {
+            throw blocks.refuseSummary();
+        }
     }
 
     private static boolean storesThird(PostingKind kind, boolean isDense) {
@@ -209,7 +213,11 @@ final class PostingTable implements AutoCloseable {
         private void begin(BlockReader.Block block) {
             nextBlock = block.number() + 1;
             content = new BlockContent(block.bytes());
-            left = (int) content.unsigned();
+            try {
+                left = (int) content.unsigned();
+            } catch (BufferUnderflowException e) {
+                throw blocks.malformed(e);
+            }
             key = block.bytes().getLong(BlockReader.FIRST_KEY);
             second = 0;
             third = 0;

@@ -1,5 +1,6 @@
 package io.ridgeline.storage.file.manifest;
 
+import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
 
@@ -48,8 +49,19 @@ public record DroppedLogs(BitSet ids, long nextSegment, long lastSegment) {
         }
         long nextSegment = in.getLong();
         long lastSegment = in.getLong();
-        byte[] bits = new byte[in.getInt()];
+        return new DroppedLogs(readIds(in), nextSegment, lastSegment);
+    }
+
+    /// {@return the set of log ids at the position of a buffer: a u32 length and the bits}
+    ///
+    /// @throws BufferUnderflowException if the buffer ends before them
+    public static BitSet readIds(ByteBuffer in) {
+        int length = in.getInt();
+        if (length < 0 || length > in.remaining()) {
+            throw new BufferUnderflowException();
+        }
+        byte[] bits = new byte[length];
         in.get(bits);
-        return new DroppedLogs(BitSet.valueOf(bits), nextSegment, lastSegment);
+        return BitSet.valueOf(bits);
     }
 }

@@ -1,5 +1,7 @@
 package io.ridgeline.storage.file.manifest;
 
+import io.ridgeline.spi.storage.StorageException;
+import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -185,7 +187,20 @@ public record Manifest(
     }
 
     /// {@return the manifest that the content of a file encodes}
+    ///
+    /// @throws StorageException of kind `DAMAGED` if it is malformed
     public static Manifest decode(ByteBuffer in) {
+        try {
+            return read(in);
+        } catch (BufferUnderflowException e) {
+            throw new StorageException(
+                    StorageException.Kind.DAMAGED,
+                    "the manifest of a bucket ends too early, although its checksum is right",
+                    e);
+        }
+    }
+
+    private static Manifest read(ByteBuffer in) {
         long hashSeed = in.getLong();
         int nextRun = in.getInt();
         long scanFrom = in.getLong();

@@ -3,6 +3,10 @@ package io.ridgeline.storage.file.packed;
 import io.airlift.compress.MalformedInputException;
 import io.airlift.compress.zstd.ZstdCompressor;
 import io.airlift.compress.zstd.ZstdDecompressor;
+import io.airlift.compress.zstd.ZstdInputStream;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -19,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 final class BlockCodec {
     /// A decompressor has a buffer of 128 KiB, and virtual threads are too many to get one each.
     private static final BlockingQueue<ZstdDecompressor> IDLE = new ArrayBlockingQueue<>(16);
+
+    /// Up to this size, the content of a frame is allocated as the frame declares it.
+    static final int TRUSTED_BYTES_MAX = 16 << 20;
 
     private BlockCodec() {}
 
@@ -145,26 +152,35 @@ final class BlockCodec {
     }
 
     private static @Nullable ByteBuffer decodeZstd(ByteBuffer stored) {
-        ZstdDecompressor idle = IDLE.poll();
-        ZstdDecompressor zstd = idle == null ? new ZstdDecompressor() : idle;
+        byte[] frame = stored.array();
+        int offset = stored.arrayOffset();
+        int length = stored.limit() - Seal.BYTES;
         try {
-            int length = stored.limit() - Seal.BYTES;
-            byte[] content =
-                    new byte
-                            [(int)
-                                    ZstdDecompressor.getDecompressedSize(
-                                            stored.array(), stored.arrayOffset(), length)];
-            int count =
-                    zstd.decompress(
-                            stored.array(),
-                            stored.arrayOffset(),
-                            length,
-                            content,
-                            0,
-                            content.length);
+            long size = ZstdDecompressor.getDecompressedSize(frame, offset, length);
+            if (size < 0 || size > Integer.MAX_VALUE) {
+                return null;
+            } else if (size > TRUSTED_BYTES_MAX) {
+                // The stream takes memory only for the bytes that the frame really has.
+                try (InputStream in =
+                        new ZstdInputStream(new ByteArrayInputStream(frame, offset, length))) {
+                    byte[] content = in.readNBytes((int) size);
+                    return content.length == size && in.read() < 0
+                            ? ByteBuffer.wrap(content)
+                            : null;
+                }
+            }
+            ZstdDecompressor idle = IDLE.poll();
+            ZstdDecompressor zstd = idle == null ? new ZstdDecompressor() : idle;
+            byte[] content = new byte[(int) size];
+            int count = zstd.decompress(frame, offset, length, content, 0, content.length);
             IDLE.offer(zstd);
             return ByteBuffer.wrap(content, 0, count);
-        } catch (MalformedInputException _) {
+        } catch (IOException
+                | MalformedInputException
+                | IllegalArgumentException
+                | IllegalStateException
+                | IndexOutOfBoundsException _) {
+            // The library throws all of these for malformed frames.
             return null;
         }
     }

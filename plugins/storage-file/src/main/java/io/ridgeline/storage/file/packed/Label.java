@@ -20,11 +20,21 @@ record Label(long tablesAt, int blockCount, int outlineBytes, int contentBytes) 
 
     private static final int MAGIC = 0x52_4C_50_31;
 
+    /// The directory has 32 bits for the position of a block.
+    private static final long POSITION_MAX = 0xFFFF_FFFFL;
+
     /// {@return null unless the bytes are an intact label of the segment with this salt}
     static @Nullable Label decode(ByteBuffer bytes, long salt) {
-        return Seal.isIntact(bytes, salt) && bytes.getInt() == MAGIC
-                ? new Label(bytes.getLong(), bytes.getInt(), bytes.getInt(), bytes.getInt())
-                : null;
+        if (bytes.limit() != BYTES || !Seal.isIntact(bytes, salt) || bytes.getInt() != MAGIC) {
+            return null;
+        }
+        Label label = new Label(bytes.getLong(), bytes.getInt(), bytes.getInt(), bytes.getInt());
+        boolean isPossible =
+                label.tablesAt >= BLOCKS_AT
+                        && label.tablesAt <= POSITION_MAX
+                        && label.blockCount >= 0
+                        && label.outlineBytes >= 0;
+        return isPossible ? label : null;
     }
 
     ByteBuffer encode(long salt) {

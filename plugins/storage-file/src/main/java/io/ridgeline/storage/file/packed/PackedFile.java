@@ -30,6 +30,9 @@ public final class PackedFile {
     /// The first copy is tried twice, since a [BlockReplacer] may be writing one after the other.
     private static final int[] PAGE_COPIES = {0, 1, 0};
 
+    /// A longer part is allocated only if the file reaches to its end.
+    private static final int TRUSTED_BYTES_MAX = 1 << 20;
+
     private final ByteSource file;
     private final Label label;
     private final long[] firstKeys;
@@ -66,7 +69,7 @@ public final class PackedFile {
         }
         for (int copy = 0; copy < 2 && label != null; copy++) {
             ByteBuffer root = readOrEmpty(file, label.rootAt(copy), label.rootBytes());
-            if (Seal.isIntact(root, salt)) {
+            if (root.limit() == label.rootBytes() && Seal.isIntact(root, salt)) {
                 long[] firstKeys = new long[label.pageCount()];
                 root.asLongBuffer().get(firstKeys);
                 return new PackedFile(file, label, firstKeys);
@@ -107,6 +110,11 @@ public final class PackedFile {
     }
 
     private static ByteBuffer read(ByteSource file, long position, int length) throws IOException {
+        if (length > TRUSTED_BYTES_MAX
+                && file.read(ByteBuffer.allocate(1), position + length - 1) < 1) {
+            // Empty like a part that is cut off. Its capacity lets `stored` return damaged bytes.
+            return ByteBuffer.allocate(Label.BYTES).flip();
+        }
         ByteBuffer bytes = ByteBuffer.allocate(length);
         file.read(bytes, position);
         return bytes.flip();
@@ -200,7 +208,9 @@ public final class PackedFile {
         for (int copy : PAGE_COPIES) {
             try {
                 ByteBuffer page = read(file, label.pageAt(copy, number), label.pageBytes(number));
-                if (Seal.isIntact(page, firstKeys[number])) {
+                if (page.limit() == label.pageBytes(number)
+                        && Seal.isIntact(page, firstKeys[number])
+                        && page.getLong(0) == firstKeys[number]) {
                     return new StoredPage(copy, page);
                 }
             } catch (IOException e) {

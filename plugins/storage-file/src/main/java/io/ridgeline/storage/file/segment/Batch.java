@@ -100,7 +100,9 @@ public record Batch(
         }
         int checksum = bytes.getInt(at + 4);
         int bodyBytes = bytes.getInt(at + 32);
-        if (bodyBytes < 0 || checksum != checksum(bytes, at + 8, HEADER_BYTES - 8)) {
+        if (bodyBytes < 0
+                || bodyBytes > Integer.MAX_VALUE - HEADER_BYTES
+                || checksum != checksum(bytes, at + 8, HEADER_BYTES - 8)) {
             return null;
         }
         return new Batch(

@@ -2,9 +2,9 @@ package io.ridgeline.storage.file.segment;
 
 import io.ridgeline.storage.file.packed.PackedFile;
 import io.ridgeline.storage.file.packed.PackedRecord;
+import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// All that a packed segment keeps besides its entries. It has no batches: they tell torn writes
@@ -33,13 +33,22 @@ public record Outline(
         if (in == null) {
             return null;
         }
-        SegmentHeader header = Objects.requireNonNull(SegmentHeader.read(in, FIXED_BYTES, salt));
-        return new Outline(
-                header,
-                in.getInt(),
-                in.getLong(),
-                in.getLong(),
-                PackedRecord.split(in.position(FIXED_BYTES + header.headerBytes() / 2)));
+        SegmentHeader header = SegmentHeader.read(in, FIXED_BYTES, salt);
+        if (header == null) {
+            return null;
+        }
+        try {
+            return new Outline(
+                    header,
+                    in.getInt(),
+                    in.getLong(),
+                    in.getLong(),
+                    PackedRecord.split(in.position(FIXED_BYTES + header.headerBytes() / 2)));
+        } catch (BufferUnderflowException
+                | IllegalArgumentException
+                | IndexOutOfBoundsException _) {
+            return null;
+        }
     }
 
     /// {@return the bytes for a packed file}

@@ -5,9 +5,12 @@ import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.HardState;
+import io.ridgeline.spi.storage.StorageException;
+import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.zip.CRC32C;
 
 /// The records of a batch: encoded entries, and control records, which have the same header with a
@@ -146,18 +149,30 @@ public final class Records {
     public record Format(UUID storageId, int logId) {}
 
     /// {@return the payload of a [#FORMAT] record}
+    ///
+    /// @throws StorageException of kind `DAMAGED` if it is malformed
     public static Format format(ByteBuffer body, int offset) {
-        int at = offset + HEADER_BYTES;
-        return new Format(
-                new UUID(body.getLong(at), body.getLong(at + Long.BYTES)),
-                body.getInt(at + 2 * Long.BYTES));
+        return decode(
+                body, offset, in -> new Format(new UUID(in.getLong(), in.getLong()), in.getInt()));
     }
 
     /// {@return the payload of a [#HARD_STATE] record}
+    ///
+    /// @throws StorageException of kind `DAMAGED` if it is malformed
     public static HardState hardState(ByteBuffer body, int offset) {
-        ByteBuffer payload = body.duplicate();
-        payload.position(offset + HEADER_BYTES);
-        return readHardState(payload);
+        return decode(body, offset, Records::readHardState);
+    }
+
+    private static <T> T decode(ByteBuffer body, int offset, Function<ByteBuffer, T> decoder) {
+        try {
+            return decoder.apply(body.slice(offset + HEADER_BYTES, body.getInt(offset)));
+        } catch (BufferUnderflowException | IllegalArgumentException e) {
+            throw new StorageException(
+                    StorageException.Kind.DAMAGED,
+                    "a control record of partition %d in a segment is malformed, although its checksum is right"
+                            .formatted(body.getInt(offset + PARTITION)),
+                    e);
+        }
     }
 
     static int hardStateBytes(byte[] node) {
@@ -176,7 +191,7 @@ public final class Records {
         long epoch = from.getLong();
         long startedAt = from.getLong();
         int history = from.getInt();
-        byte[] node = new byte[from.get()];
+        byte[] node = new byte[Byte.toUnsignedInt(from.get())];
         from.get(node);
         return new HardState(
                 epoch,

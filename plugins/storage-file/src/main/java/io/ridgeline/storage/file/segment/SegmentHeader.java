@@ -3,6 +3,7 @@ package io.ridgeline.storage.file.segment;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.storage.HardState;
 import io.ridgeline.spi.storage.LogPosition;
+import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -114,10 +115,17 @@ public record SegmentHeader(
                 || bytes.getInt(at + 4) != checksum(bytes, at, length)) {
             return null;
         }
-        ByteBuffer in = bytes.slice(at, length);
+        try {
+            return decode(bytes.slice(at, length), salt);
+        } catch (BufferUnderflowException | IllegalArgumentException _) {
+            return null;
+        }
+    }
+
+    private static SegmentHeader decode(ByteBuffer in, long salt) {
         in.position(FIXED_BYTES);
         int count = in.getInt(64);
-        List<Partition> partitions = new ArrayList<>(count);
+        List<Partition> partitions = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             partitions.add(
                     new Partition(
