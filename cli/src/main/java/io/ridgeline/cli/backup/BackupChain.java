@@ -1,6 +1,7 @@
 package io.ridgeline.cli.backup;
 
 import com.google.protobuf.ByteString;
+import io.ridgeline.api.v1.BackupFile;
 import io.ridgeline.api.v1.BackupManifest;
 import io.ridgeline.api.v1.EventFile;
 import io.ridgeline.api.v1.PartitionIncrement;
@@ -13,6 +14,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.UUID;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +23,8 @@ import org.jspecify.annotations.Nullable;
 /// The backups in a folder. A damaged manifest makes its backup unusable, and the following ones up
 /// to the next full backup.
 public final class BackupChain {
+    private static final Pattern FILE_PATH = Pattern.compile("backup-\\p{Nd}+/[^/\\\\\\p{Cntrl}]+");
+
     private final BackupFolder folder;
     private final List<Backup> backups = new ArrayList<>();
     private final boolean hasIncomplete;
@@ -69,8 +74,13 @@ public final class BackupChain {
         ByteString link = backup.manifest().getPreviousChecksum();
         Optional<Backup> before = find(number - 1);
         if (backup.increment(0).isEmpty()
+                || !isUuid(backup.cluster())
                 || (!backups.isEmpty() && !backups.getLast().cluster().equals(backup.cluster()))) {
             throw BackupException.damaged(path, "is not a manifest of this folder's cluster");
+        } else if (!Backup.files(backup.manifest())
+                .map(BackupFile::getPath)
+                .allMatch(FILE_PATH.asMatchPredicate())) {
+            throw BackupException.damaged(path, "names a file outside the subfolders of backups");
         } else if (number == first && !backup.isFull()) {
             throw BackupException.damaged(path, "is the first, but needs earlier backups");
         }
@@ -81,6 +91,14 @@ public final class BackupChain {
         // A full backup has no link if the manifest before it was damaged at its time.
         if (before.isPresent() && !isLinked && !(backup.isFull() && link.isEmpty())) {
             throw BackupException.damaged(path, "does not continue the backup before it");
+        }
+    }
+
+    private static boolean isUuid(String text) {
+        try {
+            return UUID.fromString(text).toString().equals(text);
+        } catch (IllegalArgumentException _) {
+            return false;
         }
     }
 
@@ -237,6 +255,11 @@ public final class BackupChain {
             PartitionIncrement increment = each.increment(partition).orElse(null);
             if (increment == null) {
                 continue;
+            }
+            if (increment.getKeptFiles() < 0 || increment.getKeptFiles() > files.size()) {
+                throw BackupException.damaged(
+                        BackupFolder.manifestPath(each.number()),
+                        "needs files of partition " + partition + " that no earlier backup has");
             }
             files.subList(increment.getKeptFiles(), files.size()).clear();
             for (EventFile file : increment.getFilesList()) {

@@ -4,7 +4,11 @@ import com.google.protobuf.ByteString;
 import io.airlift.compress.MalformedInputException;
 import io.airlift.compress.zstd.ZstdCompressor;
 import io.airlift.compress.zstd.ZstdDecompressor;
+import io.airlift.compress.zstd.ZstdInputStream;
 import io.ridgeline.cli.backup.BackupException.Code;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -25,6 +29,9 @@ final class FileCodec {
 
     /// Far above the size of any file, which has 4 MiB and at most one more page.
     private static final int MESSAGE_BYTES_MAX = 1 << 29;
+
+    /// Up to this size, a message is allocated as its frame declares it.
+    static final int TRUSTED_BYTES_MAX = 16 << 20;
 
     private final @Nullable BackupKey key;
 
@@ -171,7 +178,17 @@ final class FileCodec {
         int offset = frame.arrayOffset() + frame.position();
         try {
             long size = ZstdDecompressor.getDecompressedSize(bytes, offset, frame.remaining());
-            if (size >= 0 && size <= MESSAGE_BYTES_MAX) {
+            if (size > TRUSTED_BYTES_MAX && size <= MESSAGE_BYTES_MAX) {
+                // The stream takes memory only for the bytes that the frame really has.
+                try (InputStream in =
+                        new ZstdInputStream(
+                                new ByteArrayInputStream(bytes, offset, frame.remaining()))) {
+                    byte[] message = in.readNBytes((int) size);
+                    if (message.length == size && in.read() < 0) {
+                        return ByteBuffer.wrap(message);
+                    }
+                }
+            } else if (size >= 0 && size <= TRUSTED_BYTES_MAX) {
                 byte[] message = new byte[(int) size];
                 if (new ZstdDecompressor()
                                 .decompress(
@@ -185,7 +202,11 @@ final class FileCodec {
                     return ByteBuffer.wrap(message);
                 }
             }
-        } catch (MalformedInputException | IllegalArgumentException | IndexOutOfBoundsException _) {
+        } catch (IOException
+                | MalformedInputException
+                | IllegalArgumentException
+                | IllegalStateException
+                | IndexOutOfBoundsException _) {
             // Reported below.
         }
         throw BackupException.damaged(path, "cannot be decompressed");
