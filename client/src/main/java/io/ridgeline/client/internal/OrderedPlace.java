@@ -44,7 +44,10 @@ public final class OrderedPlace {
             return start.build();
         }
         long ordinal = Long.parseUnsignedLong(parts.group(3));
-        if (backward == parts.group(2).equals("b")) {
+        if (ordinal < 0 || ordinal == Long.MAX_VALUE) {
+            // No event has this ordinal. The server refuses the text like any other wrong one.
+            return start.build();
+        } else if (backward == parts.group(2).equals("b")) {
             return start.setOpaqueCheckpoint(parts.group(1)).setOrdinal(ordinal).build();
         }
         // The checkpoint lies further on in this direction, so the server would begin there.
