@@ -26,7 +26,6 @@ import io.ridgeline.storage.file.packed.PackedRecord;
 import io.ridgeline.storage.file.packed.PackedWriter;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.UUID;
@@ -57,8 +56,10 @@ class SegmentFuzzTest {
                                     11,
                                     STATE)));
 
-    private static byte[] usedPart(ByteBuffer header) {
-        return Arrays.copyOf(header.array(), header.getInt(8));
+    private static byte[] firstBytes(ByteBuffer buffer, int length) {
+        byte[] bytes = new byte[length];
+        buffer.get(0, bytes);
+        return bytes;
     }
 
     /// Headers and records have at offset 4 the checksum of the bytes from offset 8 to their end.
@@ -86,7 +87,9 @@ class SegmentFuzzTest {
 
     @Test
     void aHeaderIsReadOrCountsAsDamaged() {
-        Fuzzer.of(usedPart(HEADER.encode()))
+        ByteBuffer copies = HEADER.encode();
+
+        Fuzzer.of(firstBytes(copies, copies.getInt(8)))
                 .sealing(SegmentFuzzTest::sealHeader)
                 .run(input -> SegmentHeader.read(ByteBuffer.wrap(input), 0, SALT));
     }
@@ -176,7 +179,7 @@ class SegmentFuzzTest {
                                                 8_500, Records.hardState(PARTITION, STATE))))
                         .encode();
 
-        Fuzzer.of(sample.array())
+        Fuzzer.of(firstBytes(sample, sample.limit()))
                 .dividingRoundsBy(5)
                 .run(input -> {
                     try (DiskFile file = new SimulatedDisk(new Random(1)).open("packed", true)) {
