@@ -553,6 +553,7 @@ class CommandsTest {
                                 "--seconds",
                                 "1.5");
                 assertThat(out)
+                        .as(what)
                         .matches(
                                 "\\{\"perSecond\":[0-9.E]+,\"p50Micros\":[0-9]+,\"p99Micros\":[0-9]+,\"p999Micros\":[0-9]+,\"maxMicros\":[0-9]+,\"errors\":0}\n")
                         .doesNotContain("\"perSecond\":0.0");

@@ -82,10 +82,7 @@ final class FakeMerge {
                                 after.getPartitionsList().stream()
                                         .map(PartitionPosition::getPartition)
                                         .toList());
-        List<RecordedEvent> all =
-                server.store.ordered().stream()
-                        .filter(it -> !implied.contains(it.getPartition()))
-                        .toList();
+        List<RecordedEvent> all = server.store.ordered();
         List<RecordedEvent> events =
                 (backward ? all.reversed() : all)
                         .stream()
@@ -96,6 +93,7 @@ final class FakeMerge {
                                 .filter(it ->
                                         it.getSequence()
                                                 > FakeEventStore.place(after, it.getPartition()))
+                                .filter(it -> !implied.contains(it.getPartition()))
                                 .filter(it -> FakeSubscription.matches(filter, it))
                                 .limit(Math.min(limit, server.eventsPerMessage))
                                 .toList();
