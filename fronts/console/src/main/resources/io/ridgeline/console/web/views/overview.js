@@ -107,9 +107,8 @@ function nodeCard(node) {
     </article>`;
 }
 
-/** Describes the release of a node as `ridgeline status` does. All releases up to 0.3 report the same version. */
+/** Describes the release of a node as `ridgeline status` does. */
 function release({ version, commit }) {
-  if (version === '0.1.0-SNAPSHOT') return '0.3 or older';
   return commit ? `${version} (${commit.slice(0, 8)})` : version;
 }
 
