@@ -21,6 +21,10 @@
       <groupId>io.ridgeline</groupId>
       <artifactId>ridgeline-spi</artifactId>
     </dependency>
+    <dependency>
+      <groupId>com.google.protobuf</groupId>
+      <artifactId>protobuf-java</artifactId>
+    </dependency>
     <!-- Plain modules keep Quarkus out of the plugin; the server has quarkus-netty, with what a
          native image needs, through gRPC. -->
     <dependency>

@@ -1,9 +1,12 @@
 package io.ridgeline.transport.libp2p.identify;
 
+import static com.google.protobuf.ByteString.copyFrom;
+import static com.google.protobuf.ByteString.copyFromUtf8;
+
+import com.google.protobuf.UnknownFieldSet;
 import io.ridgeline.transport.libp2p.multiformats.MalformedException;
 import io.ridgeline.transport.libp2p.multiformats.Multiaddr;
-import io.ridgeline.transport.libp2p.protobuf.ProtobufReader;
-import io.ridgeline.transport.libp2p.protobuf.ProtobufWriter;
+import io.ridgeline.transport.libp2p.protobuf.Fields;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -39,31 +42,31 @@ final class IdentifyMessage {
             List<Multiaddr> addresses,
             List<String> protocols,
             Multiaddr observed) {
-        ProtobufWriter out = new ProtobufWriter().bytes(PUBLIC_KEY, publicKey);
-        addresses.forEach(each -> out.bytes(LISTEN_ADDRESSES, each.toBytes()));
-        protocols.forEach(each -> out.string(PROTOCOLS, each));
-        out.bytes(OBSERVED_ADDRESS, observed.toBytes());
-        out.string(PROTOCOL_VERSION, protocolVersion).string(AGENT_VERSION, agentVersion);
-        return out.toBytes();
+        UnknownFieldSet.Builder out = UnknownFieldSet.newBuilder();
+        addresses.forEach(
+                each -> out.mergeLengthDelimitedField(LISTEN_ADDRESSES, copyFrom(each.toBytes())));
+        protocols.forEach(each -> out.mergeLengthDelimitedField(PROTOCOLS, copyFromUtf8(each)));
+        return out.mergeLengthDelimitedField(PUBLIC_KEY, copyFrom(publicKey))
+                .mergeLengthDelimitedField(OBSERVED_ADDRESS, copyFrom(observed.toBytes()))
+                .mergeLengthDelimitedField(PROTOCOL_VERSION, copyFromUtf8(protocolVersion))
+                .mergeLengthDelimitedField(AGENT_VERSION, copyFromUtf8(agentVersion))
+                .build()
+                .toByteArray();
     }
 
     /// Adds the fields of a message to those of earlier ones.
     void merge(byte[] message) {
-        ProtobufReader reader = new ProtobufReader(message);
-        for (int field = reader.nextField(); field != 0; field = reader.nextField()) {
-            switch (field) {
-                case PUBLIC_KEY -> publicKey = Optional.of(reader.bytes(BYTES_MAX));
-                case LISTEN_ADDRESSES -> address(reader.bytes(BYTES_MAX)).ifPresent(this::add);
-                case PROTOCOLS -> add(reader.string(TEXT_BYTES_MAX));
-                case OBSERVED_ADDRESS -> observed = address(reader.bytes(BYTES_MAX));
-                case PROTOCOL_VERSION ->
-                        protocolVersion = Optional.of(reader.string(TEXT_BYTES_MAX));
-                case AGENT_VERSION -> agentVersion = Optional.of(reader.string(TEXT_BYTES_MAX));
-                default -> {
-                    // Signed peer records, and fields of later versions.
-                }
-            }
-        }
+        Fields fields = Fields.parse(message);
+        publicKey = Fields.last(fields.bytes(PUBLIC_KEY, BYTES_MAX)).or(this::publicKey);
+        fields.bytes(LISTEN_ADDRESSES, BYTES_MAX)
+                .forEach(each -> address(each).ifPresent(this::add));
+        fields.strings(PROTOCOLS, TEXT_BYTES_MAX).forEach(this::add);
+        fields.bytes(OBSERVED_ADDRESS, BYTES_MAX).forEach(each -> observed = address(each));
+        protocolVersion =
+                Fields.last(fields.strings(PROTOCOL_VERSION, TEXT_BYTES_MAX))
+                        .or(this::protocolVersion);
+        agentVersion =
+                Fields.last(fields.strings(AGENT_VERSION, TEXT_BYTES_MAX)).or(this::agentVersion);
     }
 
     private static Optional<Multiaddr> address(byte[] bytes) {

@@ -1,7 +1,10 @@
 package io.ridgeline.transport.libp2p.noise;
 
-import io.ridgeline.transport.libp2p.protobuf.ProtobufReader;
-import io.ridgeline.transport.libp2p.protobuf.ProtobufWriter;
+import static com.google.protobuf.ByteString.copyFrom;
+import static com.google.protobuf.ByteString.copyFromUtf8;
+
+import com.google.protobuf.UnknownFieldSet;
+import io.ridgeline.transport.libp2p.protobuf.Fields;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -35,47 +38,33 @@ final class NoiseHandshakePayload {
                     HandshakeFailure.MALFORMED,
                     "payload of " + message.length + " bytes exceeds the limit of " + BYTES_MAX);
         }
-        ProtobufReader reader = new ProtobufReader(message);
-        byte[] key = {};
-        byte[] signature = {};
+        Fields fields = Fields.parse(message);
         List<String> muxers = new ArrayList<>();
-        for (int field = reader.nextField(); field != 0; field = reader.nextField()) {
-            switch (field) {
-                case IDENTITY_KEY -> key = reader.bytes(KEY_BYTES_MAX);
-                case IDENTITY_SIG -> signature = reader.bytes(KEY_BYTES_MAX);
-                case EXTENSIONS -> decodeMuxers(reader.bytes(BYTES_MAX), muxers);
-                default -> {
-                    // The specification requires unknown fields to be ignored.
-                }
-            }
+        for (byte[] extensions : fields.bytes(EXTENSIONS, BYTES_MAX)) {
+            muxers.addAll(Fields.parse(extensions).strings(STREAM_MUXERS, MUXER_BYTES_MAX));
         }
-        return new NoiseHandshakePayload(key, signature, muxers);
-    }
-
-    private static void decodeMuxers(byte[] extensions, List<String> muxers) {
-        ProtobufReader reader = new ProtobufReader(extensions);
-        for (int field = reader.nextField(); field != 0; field = reader.nextField()) {
-            if (field == STREAM_MUXERS) {
-                if (muxers.size() == MUXERS_MAX) {
-                    throw new HandshakeException(
-                            HandshakeFailure.MALFORMED, "more than " + MUXERS_MAX + " muxers");
-                }
-                muxers.add(reader.string(MUXER_BYTES_MAX));
-            }
+        if (muxers.size() > MUXERS_MAX) {
+            throw new HandshakeException(
+                    HandshakeFailure.MALFORMED, "more than " + MUXERS_MAX + " muxers");
         }
+        return new NoiseHandshakePayload(
+                Fields.last(fields.bytes(IDENTITY_KEY, KEY_BYTES_MAX)).orElse(new byte[0]),
+                Fields.last(fields.bytes(IDENTITY_SIG, KEY_BYTES_MAX)).orElse(new byte[0]),
+                muxers);
     }
 
     byte[] encode() {
-        ProtobufWriter out =
-                new ProtobufWriter()
-                        .bytes(IDENTITY_KEY, identityKey)
-                        .bytes(IDENTITY_SIG, signature);
+        UnknownFieldSet.Builder out =
+                UnknownFieldSet.newBuilder()
+                        .mergeLengthDelimitedField(IDENTITY_KEY, copyFrom(identityKey))
+                        .mergeLengthDelimitedField(IDENTITY_SIG, copyFrom(signature));
         if (!muxers.isEmpty()) {
-            ProtobufWriter extensions = new ProtobufWriter();
-            muxers.forEach(muxer -> extensions.string(STREAM_MUXERS, muxer));
-            out.bytes(EXTENSIONS, extensions.toBytes());
+            UnknownFieldSet.Builder extensions = UnknownFieldSet.newBuilder();
+            muxers.forEach(muxer ->
+                    extensions.mergeLengthDelimitedField(STREAM_MUXERS, copyFromUtf8(muxer)));
+            out.mergeLengthDelimitedField(EXTENSIONS, extensions.build().toByteString());
         }
-        return out.toBytes();
+        return out.build().toByteArray();
     }
 
     byte[] identityKey() {

@@ -1,4 +1,4 @@
-/// The subset of Protocol Buffers that libp2p messages use.
+/// Reads the Protocol Buffers messages of libp2p, which are too small for generated classes.
 @NullMarked
 package io.ridgeline.transport.libp2p.protobuf;
 

@@ -1,11 +1,13 @@
 package io.ridgeline.transport.libp2p.identify;
 
+import static com.google.protobuf.ByteString.copyFrom;
+import static com.google.protobuf.ByteString.copyFromUtf8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.UnknownFieldSet;
 import io.ridgeline.transport.libp2p.multiformats.MalformedException;
 import io.ridgeline.transport.libp2p.multiformats.Multiaddr;
-import io.ridgeline.transport.libp2p.protobuf.ProtobufWriter;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -30,7 +32,11 @@ class IdentifyMessageTest {
     @Test
     void missingFieldsLeaveThePeerInfoUnchanged() {
         PeerInfo before = new PeerInfo("agent", "p/1", List.of(HERE), List.of("/a"), List.of(SEEN));
-        message.merge(new ProtobufWriter().string(3, "/b").toBytes());
+        message.merge(
+                UnknownFieldSet.newBuilder()
+                        .mergeLengthDelimitedField(3, copyFromUtf8("/b"))
+                        .build()
+                        .toByteArray());
 
         assertThat(before.updated(message))
                 .isEqualTo(
@@ -39,24 +45,30 @@ class IdentifyMessageTest {
 
     @Test
     void unsupportedAddressesAreSkippedAndTheNumberOfOthersIsLimited() {
-        ProtobufWriter writer = new ProtobufWriter().bytes(2, new byte[] {(byte) 0xff, 0x7f});
+        UnknownFieldSet.Builder writer =
+                UnknownFieldSet.newBuilder()
+                        .mergeLengthDelimitedField(2, copyFrom(new byte[] {(byte) 0xff, 0x7f}));
         for (int i = 0; i < 50; i++) {
-            writer.bytes(2, HERE.toBytes());
+            writer.mergeLengthDelimitedField(2, copyFrom(HERE.toBytes()));
         }
-        message.merge(writer.toBytes());
+        message.merge(writer.build().toByteArray());
 
         assertThat(message.addresses()).hasSize(32).containsOnly(HERE);
     }
 
     @Test
     void tooManyOrTooLongProtocolIdsAreRefused() {
-        ProtobufWriter many = new ProtobufWriter();
+        UnknownFieldSet.Builder many = UnknownFieldSet.newBuilder();
         for (int i = 0; i < 257; i++) {
-            many.string(3, "/p" + i);
+            many.mergeLengthDelimitedField(3, copyFromUtf8("/p" + i));
         }
-        byte[] tooLong = new ProtobufWriter().string(3, "x".repeat(257)).toBytes();
+        byte[] tooLong =
+                UnknownFieldSet.newBuilder()
+                        .mergeLengthDelimitedField(3, copyFromUtf8("x".repeat(257)))
+                        .build()
+                        .toByteArray();
 
-        assertThatThrownBy(() -> message.merge(many.toBytes()))
+        assertThatThrownBy(() -> message.merge(many.build().toByteArray()))
                 .isInstanceOf(MalformedException.class);
         assertThatThrownBy(() -> new IdentifyMessage().merge(tooLong))
                 .isInstanceOf(MalformedException.class);

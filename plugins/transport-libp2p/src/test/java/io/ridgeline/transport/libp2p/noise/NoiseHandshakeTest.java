@@ -1,11 +1,12 @@
 package io.ridgeline.transport.libp2p.noise;
 
+import static com.google.protobuf.ByteString.copyFrom;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.UnknownFieldSet;
 import io.ridgeline.transport.libp2p.identity.IdentityKey;
 import io.ridgeline.transport.libp2p.multiformats.PeerId;
-import io.ridgeline.transport.libp2p.protobuf.ProtobufWriter;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -168,7 +169,10 @@ class NoiseHandshakeTest {
         @Test
         void aMissingSignatureIsRefused() {
             assertRefused(
-                    new ProtobufWriter().bytes(1, A.publicKey().encode()).toBytes(),
+                    UnknownFieldSet.newBuilder()
+                            .mergeLengthDelimitedField(1, copyFrom(A.publicKey().encode()))
+                            .build()
+                            .toByteArray(),
                     HandshakeFailure.IDENTITY);
         }
 
@@ -199,7 +203,12 @@ class NoiseHandshakeTest {
 
         @Test
         void anIdentityKeyOfAnotherTypeIsRefused() {
-            byte[] rsa = new ProtobufWriter().varint(1, 0).bytes(2, new byte[294]).toBytes();
+            byte[] rsa =
+                    UnknownFieldSet.newBuilder()
+                            .mergeVarintField(1, 0)
+                            .mergeLengthDelimitedField(2, copyFrom(new byte[294]))
+                            .build()
+                            .toByteArray();
             assertRefused(
                     new NoiseHandshakePayload(rsa, new byte[256], YAMUX).encode(),
                     HandshakeFailure.IDENTITY);
