@@ -96,10 +96,8 @@ public final class ProviderConfig {
     public static boolean parseFlag(String text) {
         Matcher matcher = FLAG.matcher(text.strip());
         return switch (matcher.matches() ? matcher.group(2).toLowerCase(Locale.ROOT) : "") {
-            // Includes all words that MicroProfile Config and SmallRye take for true.
-            case "true", "t", "yes", "y", "on", "enabled", "1", "ja", "j", "si", "sim", "oui" ->
-                    true;
-            case "false", "f", "no", "n", "off", "disabled", "none", "0", "nein", "non" -> false;
+            case "true", "t", "yes", "y", "on", "enabled", "1" -> true;
+            case "false", "f", "no", "n", "off", "disabled", "none", "0" -> false;
             default -> throw new IllegalArgumentException("write true or false");
         };
     }

@@ -24,10 +24,8 @@ public final class SwitchConverter implements Converter<Boolean> {
         }
         Matcher word = WORD.matcher(text.strip());
         return switch (word.matches() ? word.group(2).toLowerCase(Locale.ROOT) : "") {
-            // Includes all words that the default converter takes for true.
-            case "true", "t", "yes", "y", "on", "enabled", "1", "ja", "j", "si", "sim", "oui" ->
-                    true;
-            case "false", "f", "no", "n", "off", "disabled", "none", "0", "nein", "non" -> false;
+            case "true", "t", "yes", "y", "on", "enabled", "1" -> true;
+            case "false", "f", "no", "n", "off", "disabled", "none", "0" -> false;
             default -> throw new IllegalArgumentException("write true or false");
         };
     }
