@@ -39,6 +39,18 @@ class JavaSearchIT {
     }
 
     @Test
+    void onlyTheBuildNeedsACompiler() throws IOException {
+        Path runtime = jdk("runtime", 25);
+        Files.delete(runtime.resolve("bin/javac"));
+        String mvnw = TestEnvironment.root().resolve("mvnw").toString();
+        String path = current.resolve("bin").toString();
+        assertThat(run(Command.of(folder, mvnw, "--print-java-home"), runtime.toString(), path))
+                .isEqualTo(current + "\n");
+        assertThat(run(Command.ridgeline(folder, "--version"), runtime.toString(), path))
+                .isEqualTo("    java.home = " + runtime + "\n");
+    }
+
+    @Test
     void aLinkOnThePathIsFollowed() throws IOException {
         Path links = Files.createDirectory(folder.resolve("links"));
         Files.createSymbolicLink(links.resolve("java"), current.resolve("bin/java"));
