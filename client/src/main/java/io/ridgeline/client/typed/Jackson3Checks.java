@@ -1,10 +1,7 @@
 package io.ridgeline.client.typed;
 
-import com.fasterxml.jackson.annotation.JsonAnySetter;
-import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import io.ridgeline.client.typed.MissingProperties.Gap;
+import io.ridgeline.client.typed.JacksonChecks.Parameter;
 import java.lang.reflect.Array;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
@@ -145,46 +142,35 @@ final class Jackson3Checks extends ValueDeserializerModifier {
                 DeserializationContext context,
                 SettableBeanProperty[] properties,
                 PropertyValueBuffer found) {
-            List<String> missing = new ArrayList<>();
-            for (SettableBeanProperty property : properties) {
-                if (property == null || found.hasParameter(property)) {
-                    continue;
-                }
-                if (isStored(property)) {
-                    missing.add(property.getName());
-                } else {
-                    MissingProperties.reportIgnored(getValueClass(), property.getName());
-                }
-            }
-            if (!missing.isEmpty()) {
-                String pointer = context.getParser().streamReadContext().pathAsPointer().toString();
-                Predicate<String> isRead = key -> reads(properties, key, context.getConfig());
-                MissingProperties.report(
-                        new Gap(pointer, getValueClass(), missing, isRead.or(isIgnored)));
+            if (Arrays.stream(properties).anyMatch(it -> it != null && !found.hasParameter(it))) {
+                JacksonChecks.reportParameters(
+                        context.getParser().streamReadContext().pathAsPointer().toString(),
+                        getValueClass(),
+                        Arrays.stream(properties)
+                                .filter(Objects::nonNull)
+                                .map(it -> describe(it, found, context.getConfig()))
+                                .toList(),
+                        isIgnored);
             }
             return super.createFromObjectWith(context, properties, found);
         }
 
-        private static boolean reads(
-                SettableBeanProperty[] properties, String key, DeserializationConfig config) {
-            List<SettableBeanProperty> all =
-                    Arrays.stream(properties).filter(Objects::nonNull).toList();
-            return all.stream().anyMatch(it -> it.getName().equals(key))
-                    || all.stream()
-                            .flatMap(it -> it.findAliases(config).stream())
-                            .anyMatch(alias -> alias.hasSimpleName(key));
-        }
-
-        private static boolean isStored(SettableBeanProperty property) {
-            return !property.isIgnorable()
-                    && property.getInjectableValueId() == null
-                    && property.getAnnotation(JsonAnySetter.class) == null
-                    && property.getAnnotation(JsonUnwrapped.class) == null;
+        private static Parameter describe(
+                SettableBeanProperty property,
+                PropertyValueBuffer found,
+                DeserializationConfig config) {
+            return new Parameter(
+                    property.getName(),
+                    found.hasParameter(property),
+                    property.isIgnorable() || property.getInjectableValueId() != null,
+                    type -> property.getAnnotation(type) != null,
+                    key ->
+                            property.findAliases(config).stream()
+                                    .anyMatch(it -> it.hasSimpleName(key)));
         }
     }
 
-    /// Reports the properties with setters of a class whose JSON has an unknown property. Any of
-    /// them may be missing.
+    /// Passes unknown properties to [JacksonChecks#reportSetters].
     static final class UnknownProperties extends DeserializationProblemHandler {
         @Override
         public boolean handleUnknownProperty(
@@ -199,13 +185,8 @@ final class Jackson3Checks extends ValueDeserializerModifier {
                 boolean hasOnlySetters =
                         reader instanceof BeanDeserializerBase beans
                                 && !beans.getValueInstantiator().canCreateFromObjectWith();
-                List<String> names =
-                        known.stream()
-                                .map(String::valueOf)
-                                .filter(it -> hasOnlySetters || RecordReading.isSameName(it, name))
-                                .toList();
-                MissingProperties.report(
-                        new Gap(parent.toString(), reader.handledType(), names, known::contains));
+                JacksonChecks.reportSetters(
+                        parent.toString(), reader.handledType(), known, hasOnlySetters, name);
             }
             return false;
         }
