@@ -135,7 +135,7 @@ public final class Ridgeline implements Runnable, Supplier<Terminal> {
         Terminal terminal = Terminal.ofProcess();
         String[] decoded;
         try {
-            decoded = Utf8Arguments.of(arguments);
+            decoded = ProcessArguments.of(arguments);
         } catch (IllegalArgumentException e) {
             boolean json = wantsJson(arguments);
             System.exit(new ErrorReporter(terminal, json).usage(String.valueOf(e.getMessage())));
