@@ -3,6 +3,7 @@ package io.ridgeline.server.setup;
 import java.io.ByteArrayOutputStream;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
+import java.security.cert.CertificateParsingException;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -87,14 +88,23 @@ final class Der {
         return element(isShort ? 0x17 : 0x18, text.getBytes(StandardCharsets.US_ASCII));
     }
 
-    /// {@return the contents of the first element in some bytes, which the JDK has encoded}
-    static byte[] contents(byte[] encoded) {
-        int first = Byte.toUnsignedInt(encoded[1]);
+    /// {@return the contents of the first element in some bytes}
+    ///
+    /// @throws CertificateParsingException if the element reaches beyond them. The JDK does not
+    ///   check the value of an extension that is not critical
+    static byte[] contents(byte[] encoded) throws CertificateParsingException {
+        int first = encoded.length < 2 ? 0 : Byte.toUnsignedInt(encoded[1]);
         int lengthBytes = first < 0x80 ? 0 : first - 0x80;
-        int length =
-                lengthBytes == 0
-                        ? first
-                        : new BigInteger(1, encoded, 2, lengthBytes).intValueExact();
-        return Arrays.copyOfRange(encoded, 2 + lengthBytes, 2 + lengthBytes + length);
+        int start = 2 + lengthBytes;
+        if (start <= encoded.length) {
+            BigInteger length =
+                    lengthBytes == 0
+                            ? BigInteger.valueOf(first)
+                            : new BigInteger(1, encoded, 2, lengthBytes);
+            if (length.compareTo(BigInteger.valueOf(encoded.length - start)) <= 0) {
+                return Arrays.copyOfRange(encoded, start, start + length.intValue());
+            }
+        }
+        throw new CertificateParsingException("the certificate is damaged: an element is cut off");
     }
 }

@@ -48,10 +48,19 @@ final class Pem {
         List<X509Certificate> certificates = new ArrayList<>();
         for (MatchResult block : BLOCK.matcher(text).results().toList()) {
             if (block.group(1).equals(CERTIFICATE)) {
-                certificates.add(certificate(Base64.getMimeDecoder().decode(block.group(2))));
+                certificates.add(certificate(bytes(block)));
             }
         }
         return certificates;
+    }
+
+    private static byte[] bytes(MatchResult block) throws GeneralSecurityException {
+        try {
+            return Base64.getMimeDecoder().decode(block.group(2));
+        } catch (IllegalArgumentException e) {
+            throw new GeneralSecurityException(
+                    "the block %s is damaged: it is not Base64".formatted(block.group(1)), e);
+        }
     }
 
     static X509Certificate certificate(byte[] encoded) throws GeneralSecurityException {
@@ -75,7 +84,7 @@ final class Pem {
             throw new InvalidKeySpecException(
                     "the key is encrypted; decrypt a copy with 'openssl pkey -in FILE -out COPY'");
         }
-        byte[] bytes = Base64.getMimeDecoder().decode(block.group(2));
+        byte[] bytes = bytes(block);
         if (!block.group(1).equals(KEY)) {
             // PKCS 8 adds the algorithm, with which the public key begins.
             byte[] algorithm = Der.sequence(Der.contents(Der.contents(partner.getEncoded())));

@@ -5,6 +5,7 @@ import io.ridgeline.spi.ProtocolVersions;
 import java.io.ByteArrayOutputStream;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -176,6 +177,12 @@ record MemberState(
     static String readString(ByteBuffer in) {
         byte[] utf8 = new byte[in.get() & 0xFF];
         in.get(utf8);
-        return new String(utf8, StandardCharsets.UTF_8);
+        try {
+            return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(utf8)).toString();
+        } catch (CharacterCodingException _) {
+            // Replacement characters could make the string too long to be written again.
+            throw new DroppedGossipException(
+                    DroppedGossipException.Reason.MALFORMED, "a string that is not UTF-8");
+        }
     }
 }

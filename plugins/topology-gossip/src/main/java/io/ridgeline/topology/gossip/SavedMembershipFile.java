@@ -6,6 +6,7 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -62,7 +63,7 @@ final class SavedMembershipFile {
             throw new ConfigurationException(
                     file
                             + " is unusable: "
-                            + e.getMessage()
+                            + (e instanceof EOFException ? "it is truncated" : e.getMessage())
                             + "; if the cluster is already founded, delete the file and set"
                             + " ridgeline.topology.gossip.seeds to the address of a"
                             + " member",

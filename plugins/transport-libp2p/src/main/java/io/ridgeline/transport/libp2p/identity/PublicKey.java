@@ -3,6 +3,7 @@ package io.ridgeline.transport.libp2p.identity;
 import io.ridgeline.transport.libp2p.multiformats.MalformedException;
 import io.ridgeline.transport.libp2p.multiformats.PeerId;
 import java.security.GeneralSecurityException;
+import java.security.InvalidKeyException;
 import java.security.KeyFactory;
 import java.security.Signature;
 import java.security.SignatureException;
@@ -67,15 +68,16 @@ public final class PublicKey {
         return PeerId.ofPublicKey(encode());
     }
 
-    /// {@return whether the signature is valid; false for malformed signatures, too}
+    /// {@return whether the signature is valid; false for malformed signatures and keys, too}
     public boolean verify(byte[] message, byte[] signature) {
         try {
             Signature verifier = Signature.getInstance("Ed25519");
             verifier.initVerify(key);
             verifier.update(message);
             return verifier.verify(signature);
-        } catch (SignatureException e) {
-            // Thrown for a wrong length or a non-canonical s.
+        } catch (SignatureException | InvalidKeyException e) {
+            // Thrown for a wrong length, a non-canonical s, or a key that is not a point of the
+            // curve.
             return false;
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("every JDK has Ed25519", e);

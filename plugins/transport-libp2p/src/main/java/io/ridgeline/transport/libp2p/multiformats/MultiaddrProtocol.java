@@ -92,7 +92,13 @@ enum MultiaddrProtocol {
     String decodeValue(byte[] bytes) {
         return switch (this) {
             case IP4 -> address(bytes).getHostAddress();
-            case IP6 -> canonicalIp6(bytes);
+            case IP6 -> {
+                if (address(bytes) instanceof Inet4Address mapped) {
+                    throw new MalformedException(
+                            "/ip6 has the IPv4 address " + mapped.getHostAddress());
+                }
+                yield canonicalIp6(bytes);
+            }
             case TCP, UDP -> Integer.toString(ByteBuffer.wrap(bytes).getShort() & 0xffff);
             case P2P -> PeerId.fromBytes(bytes).toString();
             case IP6ZONE, DNS, DNS4, DNS6, DNSADDR -> {
