@@ -173,23 +173,24 @@ class ImportRecoveryTest {
             quoteCharacter = '`',
             textBlock =
                     """
-                    {"a":1,}       | remove the comma
-                    [1,]           | remove the comma
-                    {"a":}         | a value is missing
-                    [NaN]          | no NaN or Infinity
-                    [-Infinity]    | no NaN or Infinity
-                    [1 /* one */]  | no comments
-                    {"a":1 // x    | no comments
-                    [True]         | in lower case
-                    [None]         | in lower case
-                    {'a':1}        | need double quotes
-                    {a:1}          | need double quotes
-                    ['a']          | need double quotes
-                    ["C:\\data"]   | a backslash
-                    [007]          | leading zeros
-                    [1 2]          | a comma or a closing bracket is missing
-                    {"a" 1}        | a colon is missing
-                    [1}            | does not match
+                    {"a":1,}       | ('}' (code 125)): was expecting double-quote
+                    [1,]           | (']' (code 93)): expected a
+                    {"a":}         | ('}' (code 125)): expected a
+                    [NaN]          | Non-standard token 'NaN'
+                    [-Infinity]    | Non-standard token '-Infinity'
+                    [1 /* one */]  | comment?
+                    {"a":1 // x    | comment?
+                    [True]         | Unrecognized token 'True'
+                    [None]         | Unrecognized token 'None'
+                    {'a':1}        | was expecting double-quote
+                    {a:1}          | was expecting double-quote
+                    ['a']          | Unexpected character ('''
+                    ["C:\\data"]   | Unrecognized character escape 'd'
+                    [007]          | Leading zeroes
+                    [+7]           | plus signs
+                    [1 2]          | was expecting comma
+                    {"a" 1}        | was expecting a colon
+                    [1}            | Unexpected close marker '}': expected ']'
                     """)
     void malformedJsonIsExplained(String data, String advice) {
         for (CommandRun run :
@@ -205,8 +206,25 @@ class ImportRecoveryTest {
                                 "T",
                                 "--data",
                                 data))) {
-            assertThat(run.err()).contains(advice);
-            assertThat(run.err().contains("double quotes")).isEqualTo(advice.contains("quotes"));
+            assertThat(run.err()).contains(advice).doesNotContain("Feature", "Source");
+        }
+    }
+
+    @Test
+    void jsonWithoutQuotesGetsAHintAboutTheShell() {
+        for (String data : List.of("{a:1}", "{\"a\":x}")) {
+            CommandRun run =
+                    CommandRun.of(
+                            server.address(),
+                            "",
+                            Set.of(),
+                            "append",
+                            "s",
+                            "--type",
+                            "T",
+                            "--data",
+                            data);
+            assertThat(run.err().contains("the shell removes")).isEqualTo(data.equals("{a:1}"));
         }
     }
 

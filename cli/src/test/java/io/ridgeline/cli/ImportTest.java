@@ -308,8 +308,8 @@ class ImportTest {
             assertThat(run.err())
                     .startsWith("{\"error\":\"INVALID_INPUT\",\"message\":\"" + file + ", line 2: ")
                     .contains("\"line\":2")
-                    // These words would come from a message of the JSON library.
-                    .doesNotContain("Source", "Unexpected", "CTRL-CHAR", "token");
+                    // The JSON library's own classes and features mean nothing to the user.
+                    .doesNotContain("Source", "Feature", "`");
             assertThat(store.stream("", "bad")).isEmpty();
         }
 

@@ -1,33 +1,64 @@
 package io.ridgeline.admin.input;
 
+import com.fasterxml.jackson.core.ErrorReportConfiguration;
+import com.fasterxml.jackson.core.JsonEncoding;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.StreamWriteConstraints;
+import com.fasterxml.jackson.core.io.ContentReference;
+import com.fasterxml.jackson.core.io.IOContext;
+import com.fasterxml.jackson.core.json.ByteSourceJsonBootstrapper;
+import com.fasterxml.jackson.core.util.BufferRecycler;
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/// Detects the encoding of text files: UTF-8, or UTF-16 as Windows writes it.
+/// Decodes text in UTF-8, UTF-16 or UTF-32, with or without a byte order mark. Jackson finds the
+/// encoding. The JDK decodes, because Jackson's reader replaces malformed UTF-16.
 public final class Encodings {
     private Encodings() {}
 
-    /// {@return the encoding, by a byte order mark or by the zeros of ASCII characters in UTF-16}
-    ///
+    /// {@return the text, without a byte order mark}
+    public static String decode(ByteBuffer bytes) throws CharacterCodingException {
+        ByteBuffer text = bytes.slice();
+        return detect(text).newDecoder().decode(text).toString();
+    }
+
     /// @param bytes the beginning of the text, at position 0; is moved past a byte order mark
-    public static Charset detect(ByteBuffer bytes) {
-        int[] first = new int[4];
-        Arrays.setAll(
-                first, place -> place < bytes.limit() ? Byte.toUnsignedInt(bytes.get(place)) : 0);
-        int mark = first[0] << 8 | first[1];
-        if (mark == 0xEFBB && first[2] == 0xBF) {
-            bytes.position(3);
-            return StandardCharsets.UTF_8;
-        } else if (mark == 0xFEFF || mark == 0xFFFE) {
-            bytes.position(2);
-            return mark == 0xFEFF ? StandardCharsets.UTF_16BE : StandardCharsets.UTF_16LE;
-        } else if (first[0] == 0 && first[1] != 0 && first[2] == 0 && first[3] != 0) {
-            return StandardCharsets.UTF_16BE;
-        } else if (first[0] != 0 && first[1] == 0 && first[2] != 0 && first[3] == 0) {
-            return StandardCharsets.UTF_16LE;
+    static Charset detect(ByteBuffer bytes) {
+        // The library looks for a mark only in four bytes, so spaces fill a shorter text.
+        byte[] head = {' ', ' ', ' ', ' '};
+        bytes.get(0, head, 0, Math.min(head.length, bytes.limit()));
+        Charset charset =
+                switch (encoding(head)) {
+                    case UTF8 -> StandardCharsets.UTF_8;
+                    case UTF16_BE -> StandardCharsets.UTF_16BE;
+                    case UTF16_LE -> StandardCharsets.UTF_16LE;
+                    case UTF32_BE -> StandardCharsets.UTF_32BE;
+                    case UTF32_LE -> StandardCharsets.UTF_32LE;
+                };
+        byte[] mark = "\uFEFF".getBytes(charset);
+        if (Arrays.equals(head, 0, mark.length, mark, 0, mark.length)) {
+            bytes.position(mark.length);
         }
-        return StandardCharsets.UTF_8;
+        return charset;
+    }
+
+    private static JsonEncoding encoding(byte[] head) {
+        try (IOContext context =
+                new IOContext(
+                        StreamReadConstraints.defaults(),
+                        StreamWriteConstraints.defaults(),
+                        ErrorReportConfiguration.defaults(),
+                        new BufferRecycler(),
+                        ContentReference.unknown(),
+                        false)) {
+            return new ByteSourceJsonBootstrapper(context, head, 0, head.length).detectEncoding();
+        } catch (IOException _) {
+            // These bytes have NULs, which callers report as for any other text.
+            return JsonEncoding.UTF8;
+        }
     }
 }

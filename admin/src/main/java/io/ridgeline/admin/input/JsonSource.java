@@ -94,20 +94,17 @@ public abstract class JsonSource implements EventSource {
     }
 
     private @Nullable JsonToken firstToken() throws IOException {
-        String problem = "";
         try {
             JsonToken token = parser.nextToken();
             if (token == null || token.isStructStart()) {
                 return token;
             }
-        } catch (JsonProcessingException e) {
-            String advice = JsonProblems.explain(e);
-            problem = advice.equals(JsonProblems.QUOTES) ? "" : " (" + advice + ")";
+        } catch (JsonProcessingException _) {
+            // The error below says more about a file in another format.
         }
         throw InputException.fatal(
                 parser.currentLocation().getLineNr(),
-                "the input does not begin with { or [%s: events must be JSON objects such as {\"stream\":\"s\",\"type\":\"T\"}, so convert CSV and other formats first"
-                        .formatted(problem));
+                "the input does not begin with { or [: events must be JSON objects such as {\"stream\":\"s\",\"type\":\"T\"}, so convert CSV and other formats first");
     }
 
     /// Reads the whole input as one object that has an array of events among its fields. Use it
@@ -219,9 +216,11 @@ public abstract class JsonSource implements EventSource {
                 line == 0 ? errorLine : line,
                 "not valid JSON near character "
                         + column
-                        + (isLater ? " of line " + errorLine + ": a line may be cut off, or" : ":")
+                        + (isLater
+                                ? " of line " + errorLine + ", or a line before it is cut off:"
+                                : ":")
                         + " "
-                        + JsonProblems.explain(e));
+                        + JsonText.problem(e));
     }
 
     final String string(String name) throws IOException {

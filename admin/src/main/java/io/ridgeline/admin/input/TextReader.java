@@ -7,7 +7,6 @@ import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CharsetDecoder;
 import java.nio.charset.CoderResult;
-import java.nio.charset.CodingErrorAction;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -48,11 +47,7 @@ final class TextReader extends Reader {
             fill();
         }
         isCompressed = bytes.remaining() >= Short.BYTES && bytes.getShort(0) == GZIP_MAGIC;
-        decoder =
-                Encodings.detect(bytes)
-                        .newDecoder()
-                        .onMalformedInput(CodingErrorAction.REPORT)
-                        .onUnmappableCharacter(CodingErrorAction.REPORT);
+        decoder = Encodings.detect(bytes).newDecoder();
     }
 
     private void fill() throws IOException {

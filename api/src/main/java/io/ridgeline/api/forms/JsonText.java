@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonFactoryBuilder;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.util.DefaultIndenter;
@@ -16,6 +17,7 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Functions for bytes that may be JSON. Needs `jackson-core`.
@@ -24,6 +26,11 @@ public final class JsonText {
     public static final JsonFactory FACTORY = factory(0);
 
     private static final int SNIFFED_BYTES = 256;
+
+    /// The ends of the library's messages that are about its own features and classes.
+    private static final Pattern INTERNALS =
+            Pattern.compile(
+                    "(: enable `| \\(not recognized as one| \\([^(]* at \\[Source).*|, from `Stream[^`]*`");
 
     private JsonText() {}
 
@@ -89,6 +96,27 @@ public final class JsonText {
             return true;
         } catch (IOException e) {
             return false;
+        }
+    }
+
+    /// {@return the library's description of an error, without its place}
+    public static String problem(JsonProcessingException error) {
+        return INTERNALS.matcher(error.getOriginalMessage()).replaceFirst("");
+    }
+
+    /// {@return what is wrong with a text that is not exactly one JSON value}
+    public static String problem(String text) {
+        try (JsonParser parser = FACTORY.createParser(text)) {
+            if (parser.nextToken() == null) {
+                return "it is empty";
+            }
+            parser.skipChildren();
+            parser.nextToken();
+            return "there is more than one value";
+        } catch (JsonProcessingException e) {
+            return problem(e);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

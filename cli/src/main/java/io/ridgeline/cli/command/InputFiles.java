@@ -5,7 +5,6 @@ import io.ridgeline.admin.input.Encodings;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,15 +35,9 @@ public final class InputFiles {
     /// space around it}
     public static String text(Path file) throws IOException {
         try {
-            return decode(bytes(file)).strip();
+            return Encodings.decode(ByteBuffer.wrap(bytes(file))).strip();
         } catch (IOException e) {
             throw SystemErrors.naming(file, e);
         }
-    }
-
-    /// {@return text in UTF-8 or UTF-16, without a byte order mark}
-    public static String decode(byte[] bytes) throws CharacterCodingException {
-        ByteBuffer content = ByteBuffer.wrap(bytes);
-        return Encodings.detect(content).newDecoder().decode(content).toString();
     }
 }

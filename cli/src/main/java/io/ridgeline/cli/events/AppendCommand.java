@@ -1,6 +1,6 @@
 package io.ridgeline.cli.events;
 
-import io.ridgeline.admin.input.JsonProblems;
+import io.ridgeline.admin.input.Encodings;
 import io.ridgeline.admin.json.ClientJson;
 import io.ridgeline.api.forms.JsonText;
 import io.ridgeline.cli.command.ClientCommand;
@@ -222,11 +222,10 @@ public final class AppendCommand extends ClientCommand {
 
     /// {@return how to correct JSON in an option}
     private String advice(String option, String json) {
-        String problem = JsonProblems.explain(json);
         boolean hasPassedShell = option.equals("metadata") || json.equals(data);
         return "; "
-                + problem
-                + (hasPassedShell && problem.equals(JsonProblems.QUOTES)
+                + JsonText.problem(json)
+                + (hasPassedShell && json.contains("{") && !json.contains("\"")
                         ? "; the shell removes double quotes unless single quotes are around them, as in --%s '{\"by\":\"me\"}'"
                                 .formatted(option)
                         : "");
@@ -241,7 +240,7 @@ public final class AppendCommand extends ClientCommand {
             return bytes;
         }
         try {
-            String text = InputFiles.decode(bytes);
+            String text = Encodings.decode(ByteBuffer.wrap(bytes));
             byte[] plain = text.getBytes(StandardCharsets.UTF_8);
             // A few binary bytes could pass for a number in UTF-16.
             boolean isStructure = text.strip().startsWith("{") || text.strip().startsWith("[");

@@ -1,5 +1,6 @@
 package io.ridgeline.cli.events;
 
+import io.ridgeline.admin.input.Encodings;
 import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.api.forms.Prefixes;
 import io.ridgeline.cli.command.CommonOptions;
@@ -15,6 +16,7 @@ import io.ridgeline.client.SchemaDefinition;
 import io.ridgeline.client.Schemas;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -112,7 +114,7 @@ public final class SchemaCommand {
         /// {@return text without a byte order mark, however Windows has saved it}
         private static byte[] asPlainUtf8(byte[] content) {
             try {
-                return InputFiles.decode(content).getBytes(StandardCharsets.UTF_8);
+                return Encodings.decode(ByteBuffer.wrap(content)).getBytes(StandardCharsets.UTF_8);
             } catch (CharacterCodingException _) {
                 // The node names the place of the mistake.
                 return content;

@@ -1,6 +1,5 @@
 package io.ridgeline.console;
 
-import io.ridgeline.admin.input.JsonProblems;
 import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.api.forms.JsonText;
 import io.ridgeline.client.Append;
@@ -66,7 +65,7 @@ final class AppendRequest {
         String text = parameters.required(name);
         if (!JsonText.isValue(text)) {
             throw new IllegalArgumentException(
-                    "the %s is not valid JSON: %s".formatted(name, JsonProblems.explain(text)));
+                    "the %s is not valid JSON: %s".formatted(name, JsonText.problem(text)));
         }
         return text;
     }

@@ -607,7 +607,7 @@ class ApplicationConsoleIT {
         browser.type("[name=metadata]", "{\"by\":\"carol\"}");
         browser.type("[name=tags]", "region=eu");
         browser.press("#append");
-        browser.awaitText("#outcome", "The data is not valid JSON", "double quotes");
+        browser.awaitText("#outcome", "The data is not valid JSON", "double-quote");
         fill(browser, "data", "{\"cents\": 9007199254740993}");
         browser.type("[name=expect]", "3" + Browser.ENTER);
         browser.awaitText("#outcome", "VERSION_CONFLICT");

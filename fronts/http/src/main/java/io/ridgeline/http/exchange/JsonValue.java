@@ -3,7 +3,6 @@ package io.ridgeline.http.exchange;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import io.ridgeline.admin.input.Encodings;
-import io.ridgeline.admin.input.JsonProblems;
 import io.ridgeline.api.forms.JsonText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -35,7 +34,7 @@ public final class JsonValue {
     /// @param name its name, for errors
     public static JsonValue parse(String name, String text) {
         if (!JsonText.isValue(text)) {
-            throw Problem.invalid(name, "is not valid JSON: " + JsonProblems.explain(text));
+            throw Problem.invalid(name, "is not valid JSON: " + JsonText.problem(text));
         }
         return new JsonValue(name, text.strip());
     }
@@ -43,8 +42,7 @@ public final class JsonValue {
     /// {@return the value in UTF-8 or UTF-16, with or without a byte order mark}
     public static JsonValue parse(String name, ByteBuffer bytes) {
         try {
-            ByteBuffer text = bytes.slice();
-            return parse(name, Encodings.detect(text).newDecoder().decode(text).toString());
+            return parse(name, Encodings.decode(bytes));
         } catch (CharacterCodingException _) {
             throw Problem.invalid(name, "is not valid UTF-8");
         }

@@ -29,7 +29,7 @@ class JsonValueTest {
     void nestingHasAStatedLimit() {
         assertThat(JsonValue.parse("body", nested(1_000)).isArray()).isTrue();
         assertThatThrownBy(() -> JsonValue.parse("body", nested(1_001)))
-                .hasMessageContaining("nested more than 1,000 levels");
+                .hasMessageContaining("nesting depth (1001) exceeds the maximum allowed (1000)");
     }
 
     private static String nested(int levels) {
