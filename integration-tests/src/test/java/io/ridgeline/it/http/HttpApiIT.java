@@ -719,7 +719,7 @@ class HttpApiIT {
                 POST /streams/bad?expect=0&expect=1 | {'type':'A'} | more than once
                 POST /streams/bad?expect= | {'type':'A'} | has no value
                 POST /streams/bad | {'type':'A','payload':1} | unknown field 'payload'
-                POST /streams/bad | {'type':'A',} | remove the comma
+                POST /streams/bad | {'type':'A',} | near character 13: Unexpected character
                 POST /streams/bad | {'type':'A'}{'type': | cut off
                 POST /streams/bad | [] | has no events
                 POST /streams/bad | {'type':'A','stream':'other'} | differ from those in the URL
