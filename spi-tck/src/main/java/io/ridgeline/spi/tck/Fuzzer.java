@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -158,7 +159,8 @@ public final class Fuzzer {
             thread.submit(() -> checkAllocation(parser, input, allowed))
                     .get(timeout.toNanos(), TimeUnit.NANOSECONDS);
         } catch (ExecutionException e) {
-            throw new AssertionError(describe(origin, input, e.getCause()), e.getCause());
+            Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
+            throw new AssertionError(describe(origin, input, cause), cause);
         } catch (TimeoutException e) {
             throw new AssertionError(describe(origin, input, "no result after " + timeout), e);
         } catch (InterruptedException e) {
