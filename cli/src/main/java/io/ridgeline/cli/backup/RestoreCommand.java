@@ -63,7 +63,7 @@ public final class RestoreCommand extends BackupSubcommand {
 
     @Option(
             names = "--approximate",
-            description = "With --to-time: end earlier where time marks are missing.")
+            description = "With --to-time: go on even if events of that time may be missing.")
     boolean approximate;
 
     @Option(

@@ -291,6 +291,8 @@ public final class RestorePlan {
             }
             if (mayHaveLost(point, end.lastSequence(), time)) {
                 cut.add(partition);
+            } else if (namesAllLosses(point)) {
+                cut.remove(partition);
             }
         }
         if (!cut.isEmpty() && !approximate) {
@@ -333,8 +335,18 @@ public final class RestorePlan {
     private static boolean mayHaveLost(BackupPoint point, long lastSequence, Instant time) {
         return point.getLossesList().stream()
                 .anyMatch(loss ->
-                        loss.getTimeMillis() > time.toEpochMilli()
+                        loss.getAfterMillis() <= time.toEpochMilli()
+                                && time.toEpochMilli() < loss.getBeforeMillis()
                                 && loss.getLastSequence() <= lastSequence);
+    }
+
+    /// {@return whether a point tells the time of each change of its history} Otherwise, only the
+    /// marks and earlier backups can reveal a loss, and they cannot tell when it was over.
+    private static boolean namesAllLosses(BackupPoint point) {
+        return point.getLossesCount()
+                == point.getAncestorsList().stream()
+                        .filter(each -> each.getCluster().equals(point.getCluster()))
+                        .count();
     }
 
     private static void addMarks(BackupChain chain, Backup backup, Map<Integer, PointInTime> ends) {

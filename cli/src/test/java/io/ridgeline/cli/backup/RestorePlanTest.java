@@ -253,7 +253,9 @@ class RestorePlanTest {
     void aLaterRecoveryIsRefusedUnlessItHasKeptAnEventAfterTheTime(@TempDir Path other)
             throws IOException {
         BackupPoint.Builder point = timedPoint(0, 2).setHistory(16);
-        point.addLossesBuilder().setLastSequence(1).setTimeMillis(secondsLater(25).toEpochMilli());
+        point.addLossesBuilder()
+                .setLastSequence(1)
+                .setBeforeMillis(secondsLater(25).toEpochMilli());
         BackupChain chain =
                 chainOf(other, point, List.of(paidAt(0, 10), paidAt(1, 20), paidAt(2, 30)));
 
@@ -264,6 +266,46 @@ class RestorePlanTest {
     }
 
     @Test
+    void anOlderCopyLacksOnlyTheEventsBetweenItsTimeAndItsStart(@TempDir Path other)
+            throws IOException {
+        BackupPoint.Builder point = timedPoint(0, 1).setHistory(16);
+        point.addLossesBuilder()
+                .setLastSequence(0)
+                .setAfterMillis(secondsLater(15).toEpochMilli())
+                .setBeforeMillis(secondsLater(25).toEpochMilli());
+        BackupChain chain = chainOf(other, point, List.of(paidAt(0, 10), paidAt(1, 30)));
+
+        assertThat(RestorePlan.toTime(chain, secondsLater(12), false).events()).isEqualTo(1);
+        assertFails(Code.BACKUP_MISMATCH, () -> RestorePlan.toTime(chain, secondsLater(20), false));
+        assertThat(RestorePlan.toTime(chain, secondsLater(35), false).events()).isEqualTo(2);
+    }
+
+    @Test
+    void aLossThatAnEarlierBackupRevealsDoesNotConcernTimesAfterTheRecovery(@TempDir Path other)
+            throws IOException {
+        BackupPoint.Builder before =
+                timedPoint(0, 1).setTimeMillis(secondsLater(21).toEpochMilli());
+        Backup first = chainOf(other, before, List.of(paidAt(0, 10), paidAt(1, 20))).newest();
+        BackupPoint.Builder after = timedPoint(0, 1).setHistory(16).addAncestors(ancestor(0, 0));
+        after.addLossesBuilder()
+                .setLastSequence(0)
+                .setBeforeMillis(secondsLater(25).toEpochMilli());
+        BackupFolder timed = new BackupFolder(other);
+        timed.commit(
+                2,
+                BackupManifest.newBuilder()
+                        .setPreviousChecksum(first.checksum())
+                        .addPartitions(
+                                increment(timed, 2, after, List.of(paidAt(0, 10), paidAt(1, 30))))
+                        .build(),
+                FileCodec.Format.COMPRESSED);
+        BackupChain chain = new BackupChain(timed);
+
+        assertFails(Code.BACKUP_MISMATCH, () -> RestorePlan.toTime(chain, secondsLater(23), false));
+        assertThat(RestorePlan.toTime(chain, secondsLater(35), false).events()).isEqualTo(2);
+    }
+
+    @Test
     void eventsWithoutCommitTimesOrMarksPrecedeTheFirstCommitTime(@TempDir Path other)
             throws IOException {
         BackupFolder converted = new BackupFolder(other);
@@ -271,9 +313,10 @@ class RestorePlanTest {
                 1,
                 BackupManifest.newBuilder()
                         .addPartitions(
-                                increment(converted, timedPoint(0, 0), List.of(event("Paid", 0))))
+                                increment(
+                                        converted, 1, timedPoint(0, 0), List.of(event("Paid", 0))))
                         .addPartitions(
-                                increment(converted, timedPoint(1, 0), List.of(paidAt(0, 10))))
+                                increment(converted, 1, timedPoint(1, 0), List.of(paidAt(0, 10))))
                         .build(),
                 FileCodec.Format.COMPRESSED);
         BackupChain chain = new BackupChain(converted);
@@ -307,14 +350,17 @@ class RestorePlanTest {
         timed.commit(
                 1,
                 BackupManifest.newBuilder()
-                        .addPartitions(increment(timed, point, transactions))
+                        .addPartitions(increment(timed, 1, point, transactions))
                         .build(),
                 FileCodec.Format.COMPRESSED);
         return new BackupChain(timed);
     }
 
     private static PartitionIncrement increment(
-            BackupFolder into, BackupPoint.Builder point, List<Transaction> transactions) {
+            BackupFolder into,
+            int backup,
+            BackupPoint.Builder point,
+            List<Transaction> transactions) {
         TransactionPage.Builder page = TransactionPage.newBuilder();
         for (Transaction each : transactions) {
             page.addTransactionsBuilder()
@@ -322,7 +368,7 @@ class RestorePlanTest {
                     .setLastSequence(each.lastSequence())
                     .setPayload(ByteString.copyFrom(each.payload().duplicate()));
         }
-        String path = BackupFolder.path(1, point.getPartition() + ".events");
+        String path = BackupFolder.path(backup, point.getPartition() + ".events");
         return PartitionIncrement.newBuilder()
                 .setPoint(point)
                 .addFiles(

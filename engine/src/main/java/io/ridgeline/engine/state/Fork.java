@@ -48,6 +48,14 @@ public record Fork(
         return !reason.equals(COPY);
     }
 
+    /// {@return a time by which the new history had begun} For a copy, it is derived from the
+    /// history's number, and is up to 16 seconds late.
+    public long begunByMillis() {
+        return isOfCopy()
+                ? (ORIGIN_SECONDS + (newHistory / RANKS + 1L) * RANKS) * 1_000
+                : timeMillis;
+    }
+
     /// {@return a history above all known ones}
     ///
     /// It grows with the time, so that a survivor that was itself given up cannot return and fence

@@ -11,9 +11,7 @@ import org.junit.jupiter.api.Test;
 class GroupCodecFuzzTest {
     private static final StreamKey STREAM = new StreamKey("k", "s");
     private static final List<ParkedStream> PARKED =
-            List.of(
-                    new ParkedStream(
-                            STREAM, ParkedStream.State.values()[0], 1, 2, 3, "failed", 4, 5));
+            List.of(new ParkedStream(STREAM, ParkedStream.State.PARKED, 1, 2, 3, "failed", 4, 5));
     private static final Map<Integer, Attempts> ATTEMPTS =
             Map.of(1, new Attempts(List.of(new Attempts.Failure(STREAM, 7, 2)), 9, 1, 10));
 

@@ -129,7 +129,8 @@ record BackupReads(NodeContext context, ReadService reads, Executor pages) {
             if (fork.isLoss()) {
                 point.addLossesBuilder()
                         .setLastSequence(fork.lastSequence())
-                        .setTimeMillis(fork.timeMillis());
+                        .setAfterMillis(fork.isOfCopy() ? fork.timeMillis() : 0)
+                        .setBeforeMillis(fork.begunByMillis());
             }
         }
         Origin origin = state.origin();

@@ -223,7 +223,7 @@ public final class GroupService {
 
     private CompletableFuture<LeaderRequest.Answer> sendCreate(
             CreateGroupRequest request, CallAccess caller) {
-        GroupSelection wanted = GroupSelection.of(request.getDefinition());
+        GroupSelection _ = GroupSelection.of(request.getDefinition());
         requireAtMost("retries.attempts", request.getRetries().getAttempts(), ATTEMPTS_MAX);
         requireAtMost(
                 "retries.backoff_millis",

@@ -9,6 +9,7 @@ import io.ridgeline.spi.storage.LogBucket;
 import io.ridgeline.spi.storage.PartitionLog;
 import io.ridgeline.spi.storage.StorageException;
 import java.util.Optional;
+import java.util.UUID;
 
 /// Keeps a node from starting on logs that a coordinator would raise to a newer version at once
 /// (V4). That ends the way back to their release, so the operator has to agree first.
@@ -19,18 +20,23 @@ final class OldLogs {
     static void refuse(LogBucket bucket, NodeId self) {
         for (PartitionId partition : bucket.partitions()) {
             PartitionLog log = bucket.open(partition);
-            // A replica that is still copying may have come only as far as the old entries.
-            int version =
-                    lastConfiguration(log)
-                            .filter(last -> last.names(self, log.state().storageId()))
-                            .map(Configuration::logVersion)
-                            .orElse(Protocol.VERSIONS.min());
-            if (version < Protocol.VERSIONS.min()) {
+            Configuration last = lastConfiguration(log).orElse(null);
+            if (last != null && needsConsent(partition, last, self, log.state().storageId())) {
                 throw new ConfigurationException(
                         "the data is from before release 0.5.0, or the upgrade to it was not finished: partition %s has log version %d, not %d. Either start the release that ran before, and upgrade step by step; or stop all nodes, copy their data, and start each with ridgeline.upgrade.convert-old-data=true, after which no earlier release can read the data. See docs/reference/old-releases.md"
-                                .formatted(partition, version, Protocol.VERSIONS.min()));
+                                .formatted(partition, last.logVersion(), Protocol.VERSIONS.min()));
             }
         }
+    }
+
+    /// Finishing an upgrade does not raise the system partition, and need not raise ended ones. A
+    /// replica that is not a member yet may have copied only the old entries so far.
+    static boolean needsConsent(
+            PartitionId partition, Configuration last, NodeId self, UUID storageId) {
+        return last.logVersion() < Protocol.VERSIONS.min()
+                && !partition.isSystem()
+                && last.endEntry() == null
+                && last.names(self, storageId);
     }
 
     private static Optional<Configuration> lastConfiguration(PartitionLog log) {
