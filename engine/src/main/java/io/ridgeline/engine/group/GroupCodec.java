@@ -46,7 +46,7 @@ public final class GroupCodec {
             list(report.parked(), out, GroupCodec::parked);
         }
         attempts(report.attempts(), out);
-        // Release 0.3 neither writes nor reads a profile or a load.
+        // A report without a profile or a load ends here.
         Report.Load load = report.activity().load();
         if (report.activity().profile().hasRemaining() || !load.equals(Report.Load.NONE)) {
             if (report.attempts().isEmpty()) {

@@ -24,12 +24,12 @@ class TimerSimulation {
     }
 
     @Test
-    void aLogOfThePreviousReleaseTakesTimersAndSplitsAfterItsUpgrade() {
+    void aLogOfThePreviousReleaseTakesTimersAndSplitsWithoutAnUpgrade() {
         for (long seed : new long[] {6_443_900_333L, 6_443_900_531L}) {
             RunResult result = Simulation.run(PlanGenerator.plan(seed));
 
             assertThat(result.failure()).as("seed %d", seed).isNull();
-            assertThat(result.coverage().of("LogVersionRaised")).isPositive();
+            assertThat(result.coverage().of("LogVersionRaised")).isZero();
         }
     }
 
