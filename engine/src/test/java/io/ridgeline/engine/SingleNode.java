@@ -50,7 +50,8 @@ final class SingleNode {
                         AdaptationPolicy.OFF,
                         limits,
                         Timings.DEFAULT,
-                        Protocol.VERSIONS);
+                        Protocol.VERSIONS,
+                        false);
         shard =
                 new Shard(
                         settings,

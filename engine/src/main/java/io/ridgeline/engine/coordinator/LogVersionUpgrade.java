@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 /// earlier release (V2).
 ///
 /// That is when the operator says so, or after a delay. A log that is older than all supported
-/// versions is raised at once, since no node that needs its version can take part (V4).
+/// versions is raised at once if the operator has agreed, since no node that needs its version can
+/// take part (V4).
 public final class LogVersionUpgrade {
     private final ReplicaLog log;
     private final ReplicaContext context;
@@ -78,6 +79,9 @@ public final class LogVersionUpgrade {
     }
 
     private void raiseOutdated() {
+        if (log.replicas().awaitsConsent()) {
+            return;
+        }
         if (changes.isIdle()) {
             propose(context.settings().versions().min());
         }

@@ -7,6 +7,7 @@ import io.ridgeline.engine.state.Origin;
 import io.ridgeline.engine.state.SkippedEvent;
 import io.ridgeline.engine.state.SkippedEvents;
 import io.ridgeline.spi.NodeId;
+import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.codec.ByteReader;
 import io.ridgeline.spi.codec.ByteWriter;
 import io.ridgeline.spi.codec.MalformedDataException;
@@ -86,6 +87,12 @@ public record Configuration(
     /// {@return whether a node counts under a storage id}
     public boolean names(NodeId node, UUID storageId) {
         return storageId.equals(storageId(node));
+    }
+
+    /// {@return whether every finished upgrade has raised the version of this log} If so, an old
+    /// version shows that the operator has not given up the earlier release yet.
+    public boolean followsUpgrades(PartitionId partition) {
+        return !partition.isSystem() && endEntry == null;
     }
 
     /// {@return the members that a tally counts}

@@ -134,6 +134,13 @@ public final class ReplicaSet {
                 && memberships.latest().logVersion() < context.settings().versions().min();
     }
 
+    /// {@return whether the log is outdated, and this node may not raise it} (V4)
+    public boolean awaitsConsent() {
+        return isOutdated()
+                && !context.settings().convertsOldLogs()
+                && memberships.latest().followsUpgrades(log.partition());
+    }
+
     /// {@return the policy for smaller quorums; off until a log of the first version is raised}
     public AdaptationPolicy adaptation() {
         return memberships.isEmpty()

@@ -123,8 +123,7 @@ public final class Admission {
             return;
         }
         if (log.replicas().isOutdated()) {
-            request.answer(
-                    new AppendResult.Stopped(host.partition(), "its log version is being raised"));
+            refuseUntilRaised(request);
             return;
         }
         if (restore.isActive()) {
@@ -154,6 +153,17 @@ public final class Admission {
             onUnreadable(e);
             request.answer(new AppendResult.Stopped(host.partition(), "damage is being repaired"));
         }
+    }
+
+    private void refuseUntilRaised(ExecuteTransaction request) {
+        String reason = "its log version is being raised";
+        if (log.replicas().awaitsConsent()) {
+            // This node has joined without data. Another one may be able to use the log.
+            failback.handOver();
+            reason =
+                    "its log is from before release 0.5.0; run 'ridgeline upgrade finish' with that release on all nodes, or set ridgeline.upgrade.convert-old-data=true";
+        }
+        request.answer(new AppendResult.Stopped(host.partition(), reason));
     }
 
     /// {@return whether a split or merge is in the way of a write, so that it was refused}

@@ -22,6 +22,8 @@ import java.util.UUID;
 ///   decides
 /// @param quorum chooses the quorums of a new log
 /// @param adaptation chooses smaller quorums while replicas are silent
+/// @param convertsOldLogs whether the operator has agreed to the raise of logs that are older than
+///   all of `versions` (V4)
 public record ShardSettings(
         Incarnation self,
         int bucket,
@@ -31,7 +33,8 @@ public record ShardSettings(
         AdaptationPolicy adaptation,
         Limits limits,
         Timings timings,
-        ProtocolVersions versions) {
+        ProtocolVersions versions,
+        boolean convertsOldLogs) {
     public ShardSettings {
         TreeMap<PartitionId, List<NodeId>> copy = new TreeMap<>();
         replicas.forEach((partition, nodes) -> {

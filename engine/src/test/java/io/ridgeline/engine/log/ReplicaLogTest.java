@@ -226,7 +226,8 @@ class ReplicaLogTest {
                     AdaptationPolicy.OFF,
                     Limits.DEFAULT,
                     Timings.DEFAULT,
-                    Protocol.VERSIONS);
+                    Protocol.VERSIONS,
+                    false);
         }
 
         @Override

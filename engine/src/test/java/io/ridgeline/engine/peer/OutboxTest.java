@@ -66,7 +66,8 @@ class OutboxTest {
                 AdaptationPolicy.OFF,
                 Limits.DEFAULT,
                 Timings.DEFAULT,
-                Protocol.VERSIONS);
+                Protocol.VERSIONS,
+                false);
     }
 
     private static Message write(long index, int bytes) {

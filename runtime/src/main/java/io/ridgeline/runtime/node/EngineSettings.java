@@ -50,7 +50,8 @@ final class EngineSettings {
                         config.timings(),
                         config.faultTolerance().boundTimeout(),
                         config.upgrade().finishAfter()),
-                Protocol.VERSIONS);
+                Protocol.VERSIONS,
+                config.upgrade().convertOldData());
     }
 
     private static AdaptationPolicy adaptation(RidgelineConfig.Quorum quorum) {

@@ -29,13 +29,11 @@ final class OldLogs {
         }
     }
 
-    /// Finishing an upgrade does not raise the system partition, and need not raise ended ones. A
-    /// replica that is not a member yet may have copied only the old entries so far.
+    /// A replica that is not a member yet may have copied only the old entries so far.
     static boolean needsConsent(
             PartitionId partition, Configuration last, NodeId self, UUID storageId) {
         return last.logVersion() < Protocol.VERSIONS.min()
-                && !partition.isSystem()
-                && last.endEntry() == null
+                && last.followsUpgrades(partition)
                 && last.names(self, storageId);
     }
 

@@ -162,7 +162,8 @@ public final class QuietLoop {
                 AdaptationPolicy.OFF,
                 Limits.DEFAULT,
                 Timings.DEFAULT,
-                Protocol.VERSIONS);
+                Protocol.VERSIONS,
+                false);
     }
 
     /// Stops a loop, and asserts that it had no internal error.

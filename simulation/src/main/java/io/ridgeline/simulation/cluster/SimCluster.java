@@ -423,7 +423,8 @@ public final class SimCluster {
                         plan.adaptation(),
                         limits(),
                         timings(),
-                        node.versions());
+                        node.versions(),
+                        node.convertsOldLogs());
         checker.onStarted(incarnation, settings.versions());
         dataLoss.onOpened(node, bucket);
         log(node, () -> "starts as incarnation " + incarnation);

@@ -81,6 +81,7 @@ public final class SimNode {
 
     private boolean storageFailed;
     private boolean maintenanceDue;
+    private boolean convertsOldLogs = true;
     private ProtocolVersions versions = Protocol.VERSIONS;
 
     SimNode(
@@ -151,6 +152,15 @@ public final class SimNode {
     /// the features that the version lacks.
     public void installOld(int logVersion) {
         versions = new ProtocolVersions(logVersion, logVersion);
+    }
+
+    /// Sets the operator's consent to the raise of old logs, for the next process.
+    public void convertOldLogs(boolean isAllowed) {
+        convertsOldLogs = isAllowed;
+    }
+
+    boolean convertsOldLogs() {
+        return convertsOldLogs;
     }
 
     boolean runsPreviousRelease() {

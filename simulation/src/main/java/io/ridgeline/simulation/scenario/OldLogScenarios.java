@@ -27,7 +27,12 @@ final class OldLogScenarios {
                         "V4: a write arrives before an old log is raised",
                         List.of("OLD_LOG_TAKES_NO_WRITES"),
                         new Scenario.Setup(3),
-                        OldLogScenarios::earlyWrite));
+                        OldLogScenarios::earlyWrite),
+                new Scenario(
+                        "V4: a coordinator lacks the operator's consent",
+                        List.of("OLD_LOG_NEEDS_CONSENT"),
+                        new Scenario.Setup(3),
+                        OldLogScenarios::noConsent));
     }
 
     private static void lateReplica(ScenarioDriver driver) {
@@ -51,6 +56,29 @@ final class OldLogScenarios {
                 "an old log takes no writes",
                 "the answer is " + answer.get());
         driver.endHolds();
+    }
+
+    private static void noConsent(ScenarioDriver driver) {
+        int old = Protocol.VERSIONS.min() - 1;
+        writeOldLog(driver, old);
+        SimNode agreed = driver.node(2);
+        SimNode first = driver.node(0);
+        for (SimNode node : List.of(first, driver.node(1))) {
+            node.convertOldLogs(false);
+            driver.start(node);
+        }
+        driver.awaitCoordinator();
+        driver.run(2);
+        require(
+                driver.status(first).logVersion() == old,
+                "an old log is raised only with consent",
+                "it was raised");
+
+        driver.start(agreed);
+        driver.run(2);
+        driver.forceTakeover(agreed);
+        requireRaised(driver);
+        appendAfterTakeover(driver);
     }
 
     /// Nodes crash and lose power at random moments of the takeover and the raise, while clients
