@@ -77,4 +77,15 @@ final class PointInTime {
     boolean isCutByRecovery() {
         return cutHistory == history;
     }
+
+    /// {@return whether the point lists every loss since the history that was cut, with its time}
+    /// It does not after damage or a copy without a known loss, nor in the backups of old releases.
+    boolean areLossesListed() {
+        long forks =
+                point.getAncestorsList().stream()
+                        .filter(each -> each.getCluster().equals(point.getCluster()))
+                        .count();
+        return point.getLossesCount() == forks
+                && Backup.lastSharedSequence(point, point.getCluster(), cutHistory) >= 0;
+    }
 }

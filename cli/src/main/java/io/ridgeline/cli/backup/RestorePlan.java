@@ -269,7 +269,9 @@ public final class RestorePlan {
                 }
             }
         }
-        Set<Integer> cut = new TreeSet<>(partitions(ends, PointInTime::isCutByRecovery));
+        Set<Integer> cut =
+                new TreeSet<>(
+                        partitions(ends, end -> end.isCutByRecovery() && !end.areLossesListed()));
         boolean hasTimedEvents = false;
         Map<Integer, Long> untimedEnds = new TreeMap<>();
         SortedMap<Integer, Long> marked = new TreeMap<>();
@@ -291,8 +293,6 @@ public final class RestorePlan {
             }
             if (mayHaveLost(point, end.lastSequence(), time)) {
                 cut.add(partition);
-            } else if (namesAllLosses(point)) {
-                cut.remove(partition);
             }
         }
         if (!cut.isEmpty() && !approximate) {
@@ -338,15 +338,6 @@ public final class RestorePlan {
                         loss.getAfterMillis() <= time.toEpochMilli()
                                 && time.toEpochMilli() < loss.getBeforeMillis()
                                 && loss.getLastSequence() <= lastSequence);
-    }
-
-    /// {@return whether a point tells the time of each change of its history} Otherwise, only the
-    /// marks and earlier backups can reveal a loss, and they cannot tell when it was over.
-    private static boolean namesAllLosses(BackupPoint point) {
-        return point.getLossesCount()
-                == point.getAncestorsList().stream()
-                        .filter(each -> each.getCluster().equals(point.getCluster()))
-                        .count();
     }
 
     private static void addMarks(BackupChain chain, Backup backup, Map<Integer, PointInTime> ends) {

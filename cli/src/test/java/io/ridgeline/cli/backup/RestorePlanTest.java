@@ -306,6 +306,31 @@ class RestorePlanTest {
     }
 
     @Test
+    void eventsThatDamageGaveUpAreNotOmittedIfAnEarlierBackupHasThem(@TempDir Path other)
+            throws IOException {
+        BackupPoint.Builder before =
+                timedPoint(0, 1).setTimeMillis(secondsLater(21).toEpochMilli());
+        Backup first = chainOf(other, before, List.of(paidAt(0, 10), paidAt(1, 20))).newest();
+        BackupFolder timed = new BackupFolder(other);
+        timed.commit(
+                2,
+                BackupManifest.newBuilder()
+                        .setPreviousChecksum(first.checksum())
+                        .addPartitions(
+                                increment(
+                                        timed,
+                                        2,
+                                        timedPoint(0, 0).setHistory(1),
+                                        List.of(paidAt(0, 10))))
+                        .build(),
+                FileCodec.Format.COMPRESSED);
+
+        assertFails(
+                Code.BACKUP_MISMATCH,
+                () -> RestorePlan.toTime(new BackupChain(timed), secondsLater(23), false));
+    }
+
+    @Test
     void eventsWithoutCommitTimesOrMarksPrecedeTheFirstCommitTime(@TempDir Path other)
             throws IOException {
         BackupFolder converted = new BackupFolder(other);

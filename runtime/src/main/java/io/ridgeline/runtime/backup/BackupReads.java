@@ -36,6 +36,9 @@ import java.util.concurrent.Executor;
 ///
 /// @param pages reads the pages of transactions
 record BackupReads(NodeContext context, ReadService reads, Executor pages) {
+    /// The time of a copy comes from the ceiling of its clock, which is less than this ahead.
+    private static final long CEILING_LEAD_MILLIS = 1_000;
+
     private static final int PAGE_BYTES = 512 << 10;
 
     CompletableFuture<BackupPoint> point(GetBackupPointRequest request) {
@@ -129,7 +132,8 @@ record BackupReads(NodeContext context, ReadService reads, Executor pages) {
             if (fork.isLoss()) {
                 point.addLossesBuilder()
                         .setLastSequence(fork.lastSequence())
-                        .setAfterMillis(fork.isOfCopy() ? fork.timeMillis() : 0)
+                        .setAfterMillis(
+                                fork.isOfCopy() ? fork.timeMillis() - CEILING_LEAD_MILLIS : 0)
                         .setBeforeMillis(fork.begunByMillis());
             }
         }
