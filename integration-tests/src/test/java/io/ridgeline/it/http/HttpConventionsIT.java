@@ -183,7 +183,7 @@ class HttpConventionsIT {
                                         .put("/streams/deep/metadata"),
                                 400,
                                 "INVALID_REQUEST"))
-                .contains("nested more than 1,000 levels");
+                .contains("nesting depth", "maximum allowed (1000");
     }
 
     private static String types(int count) {
