@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
@@ -239,6 +240,8 @@ class ConsoleFaultsIT {
     void aBalanceSpreadsTheCoordinatorsThatWereMovedToOneNode() {
         open("operations?operation=balance");
         execute("Done");
+        // The coordinators follow the new layout in the background, and would undo the transfer.
+        awaitDryRun(() -> browser.texts("#outcome").toString().contains("Nothing to do"));
         open("operations?operation=transfer&partitions=0,1,2,3&node=n1");
         execute("Done");
         browser.press("#dry-run");
@@ -254,15 +257,20 @@ class ConsoleFaultsIT {
 
     /// Repeats the dry run while a takeover makes it fail.
     private void execute(String outcome) {
+        awaitDryRun(() ->
+                browser.texts("#execute").size() == 1
+                        && browser.texts("#outcome .warning").isEmpty());
+        browser.press("#execute");
+        browser.awaitText("#outcome", outcome);
+    }
+
+    private void awaitDryRun(BooleanSupplier isAsWanted) {
         Awaitility.await()
                 .atMost(Duration.ofMinutes(1))
                 .until(() -> {
                     browser.press("#dry-run");
                     browser.awaitCount("fieldset:enabled", 1);
-                    return browser.texts("#execute").size() == 1
-                            && browser.texts("#outcome .warning").isEmpty();
+                    return isAsWanted.getAsBoolean();
                 });
-        browser.press("#execute");
-        browser.awaitText("#outcome", outcome);
     }
 }
