@@ -27,6 +27,10 @@ final class BlockCodec {
     /// Up to this size, the content of a frame is allocated as the frame declares it.
     static final int TRUSTED_BYTES_MAX = 16 << 20;
 
+    /// A block of zstd takes at least 4 bytes for at most 128 KiB (RFC 8878, section 3.1.1.2). The
+    /// library also expands larger ones.
+    private static final long RATIO_MAX = (128 << 10) / 4;
+
     private BlockCodec() {}
 
     /// {@return the stored form of a block}
@@ -157,7 +161,7 @@ final class BlockCodec {
         int length = stored.limit() - Seal.BYTES;
         try {
             long size = ZstdDecompressor.getDecompressedSize(frame, offset, length);
-            if (size < 0 || size > Integer.MAX_VALUE) {
+            if (size < 0 || size > Math.min(Integer.MAX_VALUE, length * RATIO_MAX)) {
                 return null;
             } else if (size > TRUSTED_BYTES_MAX) {
                 // The stream takes memory only for the bytes that the frame really has.

@@ -11,6 +11,7 @@ import io.ridgeline.storage.file.disk.DiskFile;
 import io.ridgeline.storage.file.disk.SimulatedDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -73,6 +74,20 @@ class PackedFuzzTest {
                     var _ = BlockCodec.entries(KEY, ByteBuffer.wrap(input));
                     var _ = BlockCodec.entry(KEY, ByteBuffer.wrap(input), 2_100);
                 });
+    }
+
+    /// Ten blocks that each repeat one byte two million times.
+    @Test
+    void aFrameWithOversizedBlocksCountsAsDamaged() {
+        int blockBytes = 2_000_000;
+        ByteBuffer frame = ByteBuffer.allocate(100).order(ByteOrder.LITTLE_ENDIAN);
+        frame.putInt(0xFD2FB528).put((byte) 0xA0).putInt(10 * blockBytes);
+        for (int left = 9; left >= 0; left--) {
+            frame.putInt(blockBytes << 3 | 2 | (left == 0 ? 1 : 0));
+        }
+
+        assertThat(BlockCodec.decode(KEY, Seal.close(frame.order(ByteOrder.BIG_ENDIAN), KEY)))
+                .isNull();
     }
 
     @Test
