@@ -283,23 +283,11 @@ class RestorePlanTest {
     @Test
     void aLossThatAnEarlierBackupRevealsDoesNotConcernTimesAfterTheRecovery(@TempDir Path other)
             throws IOException {
-        BackupPoint.Builder before =
-                timedPoint(0, 1).setTimeMillis(secondsLater(21).toEpochMilli());
-        Backup first = chainOf(other, before, List.of(paidAt(0, 10), paidAt(1, 20))).newest();
         BackupPoint.Builder after = timedPoint(0, 1).setHistory(16).addAncestors(ancestor(0, 0));
         after.addLossesBuilder()
                 .setLastSequence(0)
                 .setBeforeMillis(secondsLater(25).toEpochMilli());
-        BackupFolder timed = new BackupFolder(other);
-        timed.commit(
-                2,
-                BackupManifest.newBuilder()
-                        .setPreviousChecksum(first.checksum())
-                        .addPartitions(
-                                increment(timed, 2, after, List.of(paidAt(0, 10), paidAt(1, 30))))
-                        .build(),
-                FileCodec.Format.COMPRESSED);
-        BackupChain chain = new BackupChain(timed);
+        BackupChain chain = chainAfterLoss(other, after, List.of(paidAt(0, 10), paidAt(1, 30)));
 
         assertFails(Code.BACKUP_MISMATCH, () -> RestorePlan.toTime(chain, secondsLater(23), false));
         assertThat(RestorePlan.toTime(chain, secondsLater(35), false).events()).isEqualTo(2);
@@ -308,26 +296,10 @@ class RestorePlanTest {
     @Test
     void eventsThatDamageGaveUpAreNotOmittedIfAnEarlierBackupHasThem(@TempDir Path other)
             throws IOException {
-        BackupPoint.Builder before =
-                timedPoint(0, 1).setTimeMillis(secondsLater(21).toEpochMilli());
-        Backup first = chainOf(other, before, List.of(paidAt(0, 10), paidAt(1, 20))).newest();
-        BackupFolder timed = new BackupFolder(other);
-        timed.commit(
-                2,
-                BackupManifest.newBuilder()
-                        .setPreviousChecksum(first.checksum())
-                        .addPartitions(
-                                increment(
-                                        timed,
-                                        2,
-                                        timedPoint(0, 0).setHistory(1),
-                                        List.of(paidAt(0, 10))))
-                        .build(),
-                FileCodec.Format.COMPRESSED);
+        BackupChain chain =
+                chainAfterLoss(other, timedPoint(0, 0).setHistory(1), List.of(paidAt(0, 10)));
 
-        assertFails(
-                Code.BACKUP_MISMATCH,
-                () -> RestorePlan.toTime(new BackupChain(timed), secondsLater(23), false));
+        assertFails(Code.BACKUP_MISMATCH, () -> RestorePlan.toTime(chain, secondsLater(23), false));
     }
 
     @Test
@@ -376,6 +348,24 @@ class RestorePlanTest {
                 1,
                 BackupManifest.newBuilder()
                         .addPartitions(increment(timed, 1, point, transactions))
+                        .build(),
+                FileCodec.Format.COMPRESSED);
+        return new BackupChain(timed);
+    }
+
+    /// {@return two backups} The first is from second 21, and has the events of seconds 10 and 20.
+    private static BackupChain chainAfterLoss(
+            Path root, BackupPoint.Builder after, List<Transaction> transactions)
+            throws IOException {
+        BackupPoint.Builder before =
+                timedPoint(0, 1).setTimeMillis(secondsLater(21).toEpochMilli());
+        Backup first = chainOf(root, before, List.of(paidAt(0, 10), paidAt(1, 20))).newest();
+        BackupFolder timed = new BackupFolder(root);
+        timed.commit(
+                2,
+                BackupManifest.newBuilder()
+                        .setPreviousChecksum(first.checksum())
+                        .addPartitions(increment(timed, 2, after, transactions))
                         .build(),
                 FileCodec.Format.COMPRESSED);
         return new BackupChain(timed);
