@@ -4,12 +4,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.ThreadMXBean;
 import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.tck.Fuzzer;
 import io.ridgeline.storage.file.SampleFiles;
 import io.ridgeline.storage.file.disk.DiskFile;
 import io.ridgeline.storage.file.disk.SimulatedDisk;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
@@ -76,18 +78,22 @@ class PackedFuzzTest {
                 });
     }
 
-    /// Ten blocks that each repeat one byte two million times.
+    /// A hundred blocks that each repeat one byte 600,000 times.
     @Test
-    void aFrameWithOversizedBlocksCountsAsDamaged() {
-        int blockBytes = 2_000_000;
-        ByteBuffer frame = ByteBuffer.allocate(100).order(ByteOrder.LITTLE_ENDIAN);
-        frame.putInt(0xFD2FB528).put((byte) 0xA0).putInt(10 * blockBytes);
-        for (int left = 9; left >= 0; left--) {
+    void aFrameWithOversizedBlocksCountsAsDamagedWithoutBeingExpanded() {
+        int blockBytes = 600_000;
+        ByteBuffer frame = ByteBuffer.allocate(500).order(ByteOrder.LITTLE_ENDIAN);
+        frame.putInt(0xFD2FB528).put((byte) 0xA0).putInt(100 * blockBytes);
+        for (int left = 99; left >= 0; left--) {
             frame.putInt(blockBytes << 3 | 2 | (left == 0 ? 1 : 0));
         }
+        ThreadMXBean threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
+        long before = threads.getCurrentThreadAllocatedBytes();
 
         assertThat(BlockCodec.decode(KEY, Seal.close(frame.order(ByteOrder.BIG_ENDIAN), KEY)))
                 .isNull();
+        assertThat(threads.getCurrentThreadAllocatedBytes() - before)
+                .isLessThan(ALLOCATED_BYTES_MAX);
     }
 
     @Test
