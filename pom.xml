@@ -29,12 +29,12 @@
 
   <modules>
     <module>spi</module>
-    <module>spi-tck</module>
+    <module>spi/tck</module>
     <module>engine</module>
     <module>api</module>
-    <module>client</module>
-    <module>launcher</module>
-    <module>admin</module>
+    <module>clients/java</module>
+    <module>server/launcher</module>
+    <module>clients/admin</module>
     <module>cli</module>
     <module>plugins/storage-file</module>
     <module>plugins/quorum-majority</module>
@@ -55,7 +55,7 @@
     <module>fronts/kurrentdb</module>
     <module>fronts/http</module>
     <module>server</module>
-    <module>embedded</module>
+    <module>server/embedded</module>
     <module>benchmarks</module>
     <module>integration-tests</module>
   </modules>
@@ -63,7 +63,7 @@
   <properties>
     <!-- The public address of this repository, for the POMs that users see. Replace the example before the first release. -->
     <repository.url>https://git.example.org/ridgeline/ridgeline</repository.url>
-    <!-- False in the modules that adapters/build publishes. It builds others for the node in the test kit. -->
+    <!-- False in the modules that clients/build publishes. It builds others for the node in the test kit. -->
     <isInternal>true</isInternal>
     <!-- What skips tests skips the integration tests, too. -->
     <skipTests>false</skipTests>
@@ -682,7 +682,7 @@
         <skipCaches>${skipITs}</skipCaches>
       </properties>
       <modules>
-        <module>connectors/kafka</module>
+        <module>clients/kafka</module>
         <module>dist</module>
       </modules>
     </profile>
@@ -698,7 +698,7 @@
         <skipCaches>${skipITs}</skipCaches>
       </properties>
       <modules>
-        <module>connectors/kafka</module>
+        <module>clients/kafka</module>
         <module>dist</module>
       </modules>
     </profile>
@@ -730,7 +730,7 @@
     <profile>
       <id>dist</id>
       <modules>
-        <module>connectors/kafka</module>
+        <module>clients/kafka</module>
         <module>dist</module>
       </modules>
     </profile>
@@ -743,7 +743,7 @@
         </property>
       </activation>
       <modules>
-        <module>simulation</module>
+        <module>engine/simulation</module>
       </modules>
     </profile>
     <!-- .ci/verify puts this module on the class path of all tests. -->
@@ -767,12 +767,12 @@
         </property>
       </activation>
       <modules>
-        <module>adapters</module>
-        <module>connectors/kafka</module>
-        <module>compatibility</module>
+        <module>clients</module>
+        <module>clients/kafka</module>
+        <module>integration-tests/compatibility</module>
       </modules>
     </profile>
-    <!-- Gives the modules that users build against the form in which they are published; adapters/build activates it. -->
+    <!-- Gives the modules that users build against the form in which they are published; clients/build activates it. -->
     <profile>
       <id>libraries</id>
       <properties>
@@ -844,7 +844,7 @@
         </plugins>
       </build>
     </profile>
-    <!-- Signs what adapters/build has built, and publishes it to Maven Central; see docs/internals/releasing.md. -->
+    <!-- Signs what clients/build has built, and publishes it to Maven Central; see docs/internals/releasing.md. -->
     <profile>
       <id>central</id>
       <build>

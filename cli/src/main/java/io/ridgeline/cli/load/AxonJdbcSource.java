@@ -24,7 +24,7 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /// Reads a snapshot of the table of events that Axon Framework 4 keeps in PostgreSQL, through JPA
-/// or JDBC. The README of `adapters/axon4` defines the result.
+/// or JDBC. The README of `clients/axon4` defines the result.
 public final class AxonJdbcSource implements EventSource {
     private static final int FETCHED_ROWS = 100;
     private static final List<String> COLUMNS =

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/// Imports from other stores. The example of `adapters/axon4` imports a table that Axon itself has
+/// Imports from other stores. The example of `clients/axon4` imports a table that Axon itself has
 /// filled.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("ci")

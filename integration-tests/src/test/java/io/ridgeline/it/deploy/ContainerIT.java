@@ -56,7 +56,7 @@ class ContainerIT {
 
     /// {@return the Compose file with the image of this build and free ports}
     private static String composeFile() throws IOException {
-        String text = Files.readString(TestEnvironment.root().resolve("deploy/compose.yaml"));
+        String text = Files.readString(TestEnvironment.root().resolve("dist/deploy/compose.yaml"));
         for (String port : List.of("8081", "8082", "8083")) {
             text = text.replace(":" + port, ":" + FreePorts.tcp());
         }

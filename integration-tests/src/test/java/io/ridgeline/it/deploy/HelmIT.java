@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// chart's defaults must equal.
 @Tag("ci")
 class HelmIT {
-    private static final Path DEPLOY = TestEnvironment.root().resolve("deploy");
+    private static final Path DEPLOY = TestEnvironment.root().resolve("dist/deploy");
     private static final YAMLMapper YAML = new YAMLMapper();
 
     /// A kind of the Prometheus Operator, without its schema.

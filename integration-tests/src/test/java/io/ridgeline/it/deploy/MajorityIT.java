@@ -51,7 +51,7 @@ class MajorityIT {
                                 exec kube-controller-manager --kubeconfig kubeconfig --secure-port 0 --leader-elect=false \\
                                   --controllers statefulset,serviceaccount,disruption
                                 """
-                                        .formatted(TestEnvironment.root().resolve("deploy")))
+                                        .formatted(TestEnvironment.root().resolve("dist/deploy")))
                         .start();
     }
 

@@ -47,7 +47,7 @@ class ReproducibleBuildIT {
         assertThat(commitOfCli(copy)).isEqualTo(declaredCommit(copy));
         run(
                 maven
-                        + " '-Dgit.commit.id=%s' -Pdist -pl 'dist,!spi-tck' -am package"
+                        + " '-Dgit.commit.id=%s' -Pdist -pl 'dist,!spi/tck' -am package"
                                 .formatted(commitOfCli(TestEnvironment.root())));
         Path archive = TestEnvironment.release();
         Path first = unpack(archive, "first");

@@ -85,7 +85,7 @@ class StaleBuildIT {
                 "engine/src/main/java/.Shard.java.swp",
                 "engine/target/classes/Shard.class",
                 "server/src/main/docker/Dockerfile.jvm",
-                "adapters/support/src/main/java/Events.java",
+                "clients/support/src/main/java/Events.java",
                 "docs/getting-started/tour.md"
             })
     void otherFilesDoNotCount(String file) throws IOException {

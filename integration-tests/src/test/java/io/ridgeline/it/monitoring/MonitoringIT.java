@@ -67,7 +67,7 @@ class MonitoringIT {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Path FOLDER = TestEnvironment.folder(MonitoringIT.class, "cluster");
     private static final Path ALERTS =
-            TestEnvironment.root().resolve("deploy/prometheus/alerts.yml");
+            TestEnvironment.root().resolve("dist/deploy/prometheus/alerts.yml");
     private static final int PARTITIONS = 2;
     private static final String SECRET = "open-sesame";
 
@@ -481,7 +481,7 @@ class MonitoringIT {
     @Test
     void prometheusHasDataForAllAlertsAndPanels() throws IOException {
         String dashboard =
-                Files.readString(TestEnvironment.root().resolve("deploy/grafana/ridgeline.json"));
+                Files.readString(TestEnvironment.root().resolve("dist/deploy/grafana/ridgeline.json"));
         List<String> queries =
                 new ArrayList<>(find("(ridgeline_\\w+(\\{.*?})?)", Files.readString(ALERTS)));
         Outcome.parse(dashboard)

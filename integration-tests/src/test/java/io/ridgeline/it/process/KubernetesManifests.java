@@ -58,7 +58,7 @@ public record KubernetesManifests(
         assumeTrue(
                 Command.of(folder, "sh", "-c", "command -v kubectl").run().exit() == 0,
                 "Kubernetes manifests are not tested: needs kubectl, see .ci/prepare-containers");
-        Path base = TestEnvironment.root().resolve("deploy").resolve(variant);
+        Path base = TestEnvironment.root().resolve("dist/deploy").resolve(variant);
         Outcome rendered = Command.of(folder, "kubectl", "kustomize", base.toString()).run();
         if (rendered.exit() != 0) {
             throw new AssertionError("kubectl failed: " + rendered);

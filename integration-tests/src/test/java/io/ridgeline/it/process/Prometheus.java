@@ -18,7 +18,7 @@ public final class Prometheus implements AutoCloseable {
     /// Starts to scrape some nodes. Skips the test if Prometheus is not installed.
     public Prometheus(Path folder, List<Node> nodes) throws IOException {
         TestEnvironment.assumeInstalled("prometheus");
-        Path shipped = TestEnvironment.root().resolve("deploy/prometheus");
+        Path shipped = TestEnvironment.root().resolve("dist/deploy/prometheus");
         String targets =
                 nodes.stream()
                         .map(node -> "127.0.0.1:" + node.managementPort())

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The Maven repository in the archive, which `adapters/build deploy` has filled as it would a
+/// The Maven repository in the archive, which `clients/build deploy` has filled as it would a
 /// company's, and the examples that are built against it.
 @Tag("ci")
 class PublishedLibrariesIT {
@@ -50,8 +50,8 @@ class PublishedLibrariesIT {
 
     @Test
     void theDocumentedCommandInstallsTheClientAndEveryAdapter() throws IOException {
-        assertThat(CodeBlock.of(ROOT.resolve("adapters/README.md"), "sh install").strip())
-                .isEqualTo("adapters/build install");
+        assertThat(CodeBlock.of(ROOT.resolve("clients/README.md"), "sh install").strip())
+                .isEqualTo("clients/build install");
         assertThat(names(ReleaseBuild.installed()))
                 .containsExactlyInAnyOrderElementsOf(libraries());
         assertThat(names(repository().resolve(GROUP)))

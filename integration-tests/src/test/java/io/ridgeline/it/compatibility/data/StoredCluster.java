@@ -27,7 +27,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The nodes of this build, on the data in an archive of `compatibility/data/record`.
+/// The nodes of this build, on the data in an archive of `integration-tests/compatibility/data/record`.
 final class StoredCluster implements AutoCloseable {
     static final String CONVERT_OLD_DATA = "ridgeline.upgrade.convert-old-data";
 
@@ -39,7 +39,7 @@ final class StoredCluster implements AutoCloseable {
 
     /// Unpacks an archive.
     ///
-    /// @param archive relative to `compatibility/data`
+    /// @param archive relative to `integration-tests/compatibility/data`
     StoredCluster(Path archive) {
         folder = TestEnvironment.folder(StoredDataIT.class, archive.toString());
         isOld = isOld(archive);
@@ -47,10 +47,10 @@ final class StoredCluster implements AutoCloseable {
     }
 
     static Path archives() {
-        return TestEnvironment.root().resolve("compatibility/data");
+        return TestEnvironment.root().resolve("integration-tests/compatibility/data");
     }
 
-    /// {@return some archives of all releases, relative to `compatibility/data`}
+    /// {@return some archives of all releases, relative to `integration-tests/compatibility/data`}
     static List<Path> archives(Predicate<Path> isWanted) throws IOException {
         try (Stream<Path> files = Files.walk(archives())) {
             return files.map(archives()::relativize)
