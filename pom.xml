@@ -132,6 +132,7 @@
     <spring-boot.oldest.version>3.5.0</spring-boot.oldest.version>
     <spring-boot.version>4.2.0</spring-boot.version>
 
+    <antrun-plugin.version>3.2.0</antrun-plugin.version>
     <clean-plugin.version>3.5.0</clean-plugin.version>
     <resources-plugin.version>3.3.1</resources-plugin.version>
     <jar-plugin.version>3.4.2</jar-plugin.version>

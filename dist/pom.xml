@@ -67,6 +67,38 @@
           </execution>
         </executions>
       </plugin>
+      <!-- Copies the pages of the manual, and redirects their links to the folders that have another name in the archive. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <version>${antrun-plugin.version}</version>
+        <executions>
+          <execution>
+            <id>pages</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <delete dir="target/pages"/>
+                <copy todir="target/pages">
+                  <fileset dir=".." includes="CHANGELOG.md CONTRIBUTING.md docs/**/*.md"/>
+                </copy>
+                <copy todir="target/pages/adapters">
+                  <fileset dir="../clients" includes="README.md */README.md"/>
+                </copy>
+                <replaceregexp match="(\]\((?:\.\./)*)clients/" replace="\1adapters/" flags="g" encoding="UTF-8">
+                  <fileset dir="target/pages"/>
+                </replaceregexp>
+                <replaceregexp match="(\]\((?:\.\./)*)(?:dist|integration-tests)/(deploy|compatibility)/" replace="\1\2/" flags="g" encoding="UTF-8">
+                  <fileset dir="target/pages"/>
+                </replaceregexp>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>license-maven-plugin</artifactId>

@@ -1,5 +1,5 @@
 # Three nodes on one machine, with logins and TLS; see docs/operating/containers.md.
-#   docker build -t ridgeline . && docker compose -f deploy/compose.yaml up -d
+#   docker build -t ridgeline . && docker compose -f dist/deploy/compose.yaml up -d
 name: ridgeline
 
 x-node: &node

@@ -31,6 +31,11 @@
       <fileMode>0644</fileMode>
     </file>
     <file>
+      <source>../integration-tests/compatibility/releases</source>
+      <outputDirectory>compatibility</outputDirectory>
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
       <source>target/sbom.json</source>
       <fileMode>0644</fileMode>
     </file>
@@ -43,7 +48,7 @@
       <directoryMode>0755</directoryMode>
     </fileSet>
     <fileSet>
-      <directory>../connectors/kafka/target/plugins</directory>
+      <directory>../clients/kafka/target/plugins</directory>
       <outputDirectory>connectors</outputDirectory>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
@@ -71,38 +76,50 @@
     <fileSet>
       <directory>../docs</directory>
       <outputDirectory>docs</outputDirectory>
+      <excludes>
+        <exclude>**/*.md</exclude>
+      </excludes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>
     <fileSet>
-      <directory>../deploy</directory>
+      <directory>target/pages</directory>
+      <outputDirectory>/</outputDirectory>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+    <fileSet>
+      <directory>deploy</directory>
       <outputDirectory>deploy</outputDirectory>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>
-    <!-- Every file that a page links to has the same path as in a checkout, so that the pages need no rewriting. ArchiveIT fails on
-         a link to anything else: add the file here if users need it, and otherwise write its path without a link. -->
+    <!-- ArchiveIT fails on a link to a file that the archive lacks: add the file here if users need it, and otherwise write its path
+         without a link. Files keep the path that they have in a checkout, unless the POM redirects the links to them. -->
     <fileSet>
       <directory>..</directory>
       <outputDirectory>/</outputDirectory>
       <includes>
-        <include>CHANGELOG.md</include>
-        <include>CONTRIBUTING.md</include>
         <include>LICENSE</include>
         <include>SECURITY.md</include>
-        <include>compatibility/releases</include>
         <!-- The interfaces, from which users generate clients. -->
         <include>api/src/main/proto/**</include>
         <include>fronts/http/src/main/resources/io/ridgeline/http/openapi.json</include>
         <include>integration-tests/src/test/resources/kurrentdb-errors.yaml</include>
-        <!-- The guides to the adapters, and the examples and settings that they explain. -->
-        <include>adapters/README.md</include>
-        <include>adapters/*/README.md</include>
-        <include>adapters/*/src/test/java/com/example/**</include>
-        <include>adapters/axon4/src/test/java/io/ridgeline/axon4/MigrationIT.java</include>
-        <include>adapters/pekko/src/main/resources/reference.conf</include>
-        <include>adapters/pekko/src/test/resources/shop-ridgeline.conf</include>
-        <include>adapters/quarkus/example/src/main/**</include>
+      </includes>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+    <!-- The examples and settings that the guides to the adapters explain. -->
+    <fileSet>
+      <directory>../clients</directory>
+      <outputDirectory>adapters</outputDirectory>
+      <includes>
+        <include>*/src/test/java/com/example/**</include>
+        <include>axon4/src/test/java/io/ridgeline/axon4/MigrationIT.java</include>
+        <include>pekko/src/main/resources/reference.conf</include>
+        <include>pekko/src/test/resources/shop-ridgeline.conf</include>
+        <include>quarkus/example/src/main/**</include>
       </includes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>

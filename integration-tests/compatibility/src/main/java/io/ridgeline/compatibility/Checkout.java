@@ -23,9 +23,8 @@ record Checkout(Path root) {
 
     /// {@return the class path of a program that uses the client, the adapters or the SPI}
     List<Path> libraries() throws IOException {
-        List<Path> modules =
-                new ArrayList<>(List.of(resolve("client"), resolve("spi"), resolve("spi-tck")));
-        files(resolve("adapters"), "/pom.xml").forEach(pom -> modules.add(pom.resolveSibling("")));
+        List<Path> modules = new ArrayList<>(List.of(resolve("spi"), resolve("spi/tck")));
+        files(resolve("clients"), "/pom.xml").forEach(pom -> modules.add(pom.resolveSibling("")));
         // The CLI's jar has the libraries that the client needs.
         return Stream.concat(
                         modules.stream().map(module -> module.resolve("target/classes")),
@@ -36,7 +35,7 @@ record Checkout(Path root) {
     /// {@return the text of the dashboards and alert rules}
     String dashboards() throws IOException {
         StringBuilder text = new StringBuilder();
-        for (String folder : List.of("deploy/grafana", "deploy/prometheus")) {
+        for (String folder : List.of("dist/deploy/grafana", "dist/deploy/prometheus")) {
             for (Path file : files(resolve(folder), "")) {
                 text.append(Files.readString(file));
             }

@@ -47,7 +47,7 @@ final class ConfigurationKeys {
     static Description describeAdapters(Checkout checkout) throws IOException {
         Description description = new Description();
         SortedMap<String, List<Path>> sources = new TreeMap<>();
-        for (Path file : checkout.sources("adapters")) {
+        for (Path file : checkout.sources("clients")) {
             String source = Files.readString(file);
             String adapter = adapter(checkout, file);
             if (source.contains("@ConfigMapping") || source.contains("@ConfigurationProperties")) {
@@ -64,7 +64,7 @@ final class ConfigurationKeys {
             }
         }
         for (Path file :
-                Checkout.files(checkout.resolve("adapters"), "/main/resources/reference.conf")) {
+                Checkout.files(checkout.resolve("clients"), "/main/resources/reference.conf")) {
             describeHocon(adapter(checkout, file), Files.readString(file), description);
         }
         return description;

@@ -26,15 +26,12 @@ class LocaleFormatsTest {
                     "engine",
                     "runtime",
                     "server",
-                    "embedded",
-                    "launcher",
-                    "client",
-                    "admin",
+                    "server/embedded",
+                    "server/launcher",
+                    "clients",
                     "cli",
                     "plugins",
-                    "fronts",
-                    "adapters",
-                    "connectors");
+                    "fronts");
     private static final Pattern LITERAL =
             Pattern.compile("(Locale\\.ROOT,\\s*)?\"((?:[^\"\\\\\\n]++|\\\\.)*+)\"");
     private static final Pattern NUMBER = Pattern.compile("%[-0-9$]*(\\.[0-9]+)?[df]");

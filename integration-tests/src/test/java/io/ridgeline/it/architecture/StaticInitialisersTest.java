@@ -31,11 +31,11 @@ class StaticInitialisersTest {
     @Test
     void containNoRandomValues() throws IOException {
         List<Path> modules;
-        try (Stream<Path> files = Files.walk(TestEnvironment.root(), 4)) {
+        try (Stream<Path> files = Files.walk(TestEnvironment.root(), 5)) {
             // The contract tests are not part of any image, and choose random ports.
             modules =
                     files.filter(path -> path.endsWith("target/classes"))
-                            .filter(path -> !path.toString().contains("spi-tck"))
+                            .filter(path -> !path.endsWith("spi/tck/target/classes"))
                             .toList();
         }
         assertThat(modules).as("modules, plugins and the client among them").hasSizeGreaterThan(12);

@@ -22,7 +22,7 @@ class CoreutilsTest {
     void noContainerGivesInstallANumericOwner() throws IOException {
         Path root = TestEnvironment.root();
         List<Path> files = new ArrayList<>(List.of(root.resolve("Dockerfile")));
-        for (String folder : List.of("server/src/main/docker", "deploy")) {
+        for (String folder : List.of("server/src/main/docker", "dist/deploy")) {
             try (Stream<Path> paths = Files.walk(root.resolve(folder))) {
                 paths.filter(Files::isRegularFile).forEach(files::add);
             }

@@ -204,15 +204,16 @@ class EnvironmentIT {
     }
 
     @Test
-    void theReleaseHasTheManualAndTheFilesForDeployments() {
-        assertThat(
-                        List.of(
-                                "docs/operating/runbooks.md",
-                                "deploy/systemd/ridgeline.service",
-                                "CHANGELOG.md"))
-                .allSatisfy(file ->
-                        assertThat(release.resolve(file))
-                                .hasSameBinaryContentAs(TestEnvironment.root().resolve(file)));
+    void theReleaseHasTheManualAndTheFilesForDeployments() throws IOException {
+        Path root = TestEnvironment.root();
+        String service = "deploy/systemd/ridgeline.service";
+        assertThat(release.resolve(service)).hasSameBinaryContentAs(root.resolve("dist/" + service));
+        // The archive has its own targets for links, which ArchiveIT follows.
+        String target = "]\\([^)]*\\)";
+        for (String page : List.of("docs/operating/runbooks.md", "CHANGELOG.md")) {
+            assertThat(Files.readString(release.resolve(page)).replaceAll(target, "]"))
+                    .isEqualTo(Files.readString(root.resolve(page)).replaceAll(target, "]"));
+        }
     }
 
     @Test

@@ -97,6 +97,19 @@ class ArchiveIT {
     }
 
     @Test
+    void pathsDoNotDependOnTheFoldersOfTheCheckout() {
+        assertThat(files)
+                .map(Path::toString)
+                .contains(
+                        "adapters/README.md",
+                        "adapters/pekko/src/main/resources/reference.conf",
+                        "compatibility/releases",
+                        "deploy/kubernetes/kustomization.yaml")
+                .anyMatch(file -> file.startsWith("connectors/ridgeline-kafka/"))
+                .noneMatch(file -> file.startsWith("clients/") || file.startsWith("dist/"));
+    }
+
+    @Test
     void theChartHasTheAlertRules() {
         assertThat(release.resolve("deploy/helm/ridgeline/alerts.yml"))
                 .hasSameTextualContentAs(release.resolve("deploy/prometheus/alerts.yml"));

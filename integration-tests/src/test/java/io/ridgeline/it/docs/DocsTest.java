@@ -37,7 +37,7 @@ class DocsTest {
                     "/data",
                     "/cluster",
                     "/providers",
-                    "/compatibility/programs");
+                    "/integration-tests/compatibility/programs");
 
     private static final Pattern CODE_BLOCK = Pattern.compile("(?ms)^ *```.*?^ *```");
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)");
@@ -65,10 +65,11 @@ class DocsTest {
     void linkedFilesAndHeadingsExist() throws IOException {
         List<String> dead = new ArrayList<>();
         for (Path page : files(".md")) {
-            // The archive has this page at its root.
-            Path place = page.equals(ARCHIVE_README) ? ROOT.resolve("README.md") : page;
+            // The archive has this page at its root, and another name for the adapters' folder.
+            boolean ofArchive = page.equals(ARCHIVE_README);
+            Path place = ofArchive ? ROOT.resolve("README.md") : page;
             for (String target : relativeLinks(page)) {
-                if (!exists(place, target)) {
+                if (!exists(place, ofArchive ? target.replace("adapters/", "clients/") : target)) {
                     dead.add(ROOT.relativize(page) + " -> " + target);
                 }
             }
@@ -172,7 +173,7 @@ class DocsTest {
         List<String> found = new ArrayList<>();
         for (Path source : files(".java")) {
             if (source.toString().contains("/src/main/")
-                    && !source.startsWith(ROOT.resolve("simulation"))) {
+                    && !source.startsWith(ROOT.resolve("engine/simulation"))) {
                 find(wrong, Files.readString(source))
                         .forEach(text -> found.add(source.getFileName() + ": " + text));
             }

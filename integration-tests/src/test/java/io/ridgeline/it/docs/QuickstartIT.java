@@ -62,7 +62,7 @@ class QuickstartIT {
     void onlyDependencyIsTheClientOfThisBuild() throws Exception {
         XPath xpath = XPathFactory.newInstance().newXPath();
         Document example = parse(EXAMPLE.resolve("pom.xml"));
-        Document client = parse(TestEnvironment.root().resolve("client/pom.xml"));
+        Document client = parse(TestEnvironment.root().resolve("clients/java/pom.xml"));
         assertThat(xpath.evaluate("count(//dependency)", example, XPathConstants.NUMBER))
                 .isEqualTo(1.0);
         assertThat(xpath.evaluate("//dependency/groupId", example))

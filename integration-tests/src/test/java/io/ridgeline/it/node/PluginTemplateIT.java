@@ -105,7 +105,7 @@ class PluginTemplateIT {
         Path repository = folder.resolve("repository");
         install(repository, "ridgeline-parent", ROOT);
         install(repository, "ridgeline-spi", ROOT.resolve("spi"));
-        install(repository, "ridgeline-spi-tck", ROOT.resolve("spi-tck"));
+        install(repository, "ridgeline-spi-tck", ROOT.resolve("spi/tck"));
         Path settings =
                 Files.writeString(
                         folder.resolve("settings.xml"),

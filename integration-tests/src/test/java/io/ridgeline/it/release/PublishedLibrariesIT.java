@@ -233,7 +233,7 @@ class PublishedLibrariesIT {
                                 "ridgeline-api",
                                 "ridgeline-client",
                                 "ridgeline-launcher"));
-        Path adapters = ROOT.resolve("adapters");
+        Path adapters = ROOT.resolve("clients");
         for (String module : XmlFile.read(adapters.resolve("pom.xml")).texts("//module")) {
             if (!module.endsWith("example")) {
                 Path pom = adapters.resolve(module).resolve("pom.xml");

@@ -33,7 +33,7 @@ public record Mutant(String name, @Nullable Path patch, Set<DiskRule> broken) {
     public static List<Mutant> all() {
         List<Mutant> all = new ArrayList<>();
         try (Stream<Path> patches =
-                Files.list(PatchedEngine.root().resolve("simulation").resolve("mutants"))) {
+                Files.list(PatchedEngine.root().resolve("engine/simulation/mutants"))) {
             for (Path patch : patches.sorted().toList()) {
                 String name = patch.getFileName().toString().replace(PATCH, "");
                 all.add(new Mutant(name, patch, broken(name)));
