@@ -1,4 +1,4 @@
-package io.ridgeline.client.internal;
+package io.ridgeline.api.forms;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -6,7 +6,6 @@ import io.ridgeline.api.v1.ListStreamsRequest;
 import io.ridgeline.api.v1.ListStreamsResponse;
 import io.ridgeline.api.v1.StreamName;
 import io.ridgeline.api.v1.StreamSummary;
-import io.ridgeline.client.StreamPage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -14,7 +13,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /// Lists the streams of three nodes with one partition each, whose pages end at random.
-class StreamListerTest {
+class StreamPagerTest {
     private static final int PARTITIONS = 3;
     private static final int LIMIT = 5;
 
@@ -91,16 +90,16 @@ class StreamListerTest {
     }
 
     private List<String> list() {
-        StreamLister lister =
-                new StreamLister(
+        StreamPager pager =
+                new StreamPager(
                         this::answer, ListStreamsRequest.newBuilder().setLimit(LIMIT).build());
         List<String> names = new ArrayList<>();
         String token = "";
         do {
-            StreamPage page = lister.page(token);
-            assertThat(page.streams()).hasSizeLessThanOrEqualTo(LIMIT);
-            page.streams().forEach(each -> names.add(each.stream()));
-            token = page.nextPageToken();
+            ListStreamsResponse page = pager.page(token);
+            assertThat(page.getStreamsList()).hasSizeLessThanOrEqualTo(LIMIT);
+            page.getStreamsList().forEach(each -> names.add(each.getStream()));
+            token = page.getNextPageToken();
         } while (!token.isEmpty());
         return names;
     }
