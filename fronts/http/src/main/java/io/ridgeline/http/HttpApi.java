@@ -1,7 +1,6 @@
 package io.ridgeline.http;
 
 import io.ridgeline.api.v1.ErrorCode;
-import io.ridgeline.front.ClientPool;
 import io.ridgeline.http.append.AppendRoutes;
 import io.ridgeline.http.append.TimerRoutes;
 import io.ridgeline.http.erasure.ErasureRoutes;
@@ -59,7 +58,7 @@ final class HttpApi {
     private final TransferLimiter responses;
     private final List<Route> routes = new ArrayList<>();
 
-    HttpApi(Node node, AccessControl access, Stores stores, ClientPool clients, Vertx vertx) {
+    HttpApi(Node node, AccessControl access, Stores stores, Vertx vertx) {
 
         this.stores = stores;
 
@@ -82,7 +81,7 @@ final class HttpApi {
         routes.addAll(new AppendRoutes(config, places).routes());
         routes.addAll(TimerRoutes.routes());
         routes.addAll(new ReadRoutes(places).routes());
-        routes.add(new ListRoute(clients).route());
+        routes.add(new ListRoute().route());
         routes.addAll(ErasureRoutes.routes());
         routes.addAll(
                 new GroupRoutes(node.features().context(), memory.share(MemoryUse.GROUPS))

@@ -1,7 +1,6 @@
 package io.ridgeline.http;
 
 import com.google.common.base.Suppliers;
-import io.ridgeline.front.ClientPool;
 import io.ridgeline.http.exchange.Route;
 import io.ridgeline.runtime.call.HttpRequests;
 import io.ridgeline.runtime.node.Front;
@@ -16,7 +15,6 @@ public final class HttpFront implements Front {
     private static final String OTHER_PATHS = "(?s)(?!" + OWN_PATHS + "\\z).*";
 
     private final Node node;
-    private final ClientPool clients;
     private final Supplier<HttpApi> api;
 
     /// Called by [java.util.ServiceLoader].
@@ -35,25 +33,18 @@ public final class HttpFront implements Front {
 
     private HttpFront(Dependencies dependencies) {
         node = dependencies.node();
-        clients = new ClientPool(node, dependencies.certificates(), dependencies.vertx());
         api =
                 Suppliers.memoize(() ->
                         new HttpApi(
                                 node,
                                 dependencies.access(),
                                 dependencies.stores(),
-                                clients,
                                 dependencies.vertx()));
     }
 
     /// {@return all operations of the API}
     public List<Route> routes() {
         return api.get().routes();
-    }
-
-    @Override
-    public void close() {
-        clients.close();
     }
 
     /// Paths are not normalised, since that would change the names in them.

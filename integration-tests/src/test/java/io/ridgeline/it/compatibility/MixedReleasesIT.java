@@ -3,6 +3,7 @@ package io.ridgeline.it.compatibility;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.RidgelineException;
@@ -12,6 +13,7 @@ import io.ridgeline.it.process.LocalCluster;
 import io.ridgeline.it.process.Outcome;
 import io.ridgeline.it.process.Processes;
 import io.ridgeline.it.process.TestEnvironment;
+import io.ridgeline.it.wire.Http;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -107,6 +109,36 @@ class MixedReleasesIT {
             cluster.kill(1);
             cluster.restart(2);
             assertAnswersOnlyLocalReads(cluster, 2);
+        }
+    }
+
+    /// The previous release cannot be asked for names, so its logs are scanned, in any order.
+    @Test
+    void aNewNodeListsTheStreamsOfPartitionsThatOnlyOldNodesHave() {
+        Path folder = TestEnvironment.folder(MixedReleasesIT.class, "listing");
+        try (LocalCluster cluster =
+                LocalCluster.of(
+                        folder,
+                        2,
+                        launcher ->
+                                launcher.replacing("ridgeline.replicas", "1")
+                                        .replacing("ridgeline.partitions", "2"))) {
+            cluster.launcher(2).release(previous);
+            cluster.start();
+            List<String> streams = IntStream.range(0, 20).mapToObj(each -> "s-" + each).toList();
+            try (RidgelineClient client = connect(cluster, 2, PATIENCE)) {
+                streams.forEach(stream -> client.append(stream).event("Written", "{}").send());
+            }
+
+            List<JsonNode> listed =
+                    new Http(cluster.node(1).managementPort()).streams("limit=3", "", "");
+
+            assertThat(listed)
+                    .map(each -> each.get("stream").asText())
+                    .containsExactlyInAnyOrderElementsOf(streams);
+            assertThat(listed).map(each -> each.get("partition").asInt()).contains(0, 1);
+            assertThat(cluster.partitionsOf(1)).doesNotContainSequence(0, 1);
+            assertThat(cluster.node(2).log()).doesNotContain("Malformed", "malformed");
         }
     }
 

@@ -15,6 +15,7 @@ import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,6 +54,28 @@ public record Http(int port) {
     /// {@return the result of a read that must succeed}
     public JsonNode read(String path) {
         return json(given().get(path), 200);
+    }
+
+    /// {@return the streams on all pages of the list}
+    ///
+    /// @param query such as `limit=5`
+    /// @param pageToken that of the first page; empty for the start
+    /// @param token that of a user; empty without logins
+    public List<JsonNode> streams(String query, String pageToken, String token) {
+        List<JsonNode> streams = new ArrayList<>();
+        String next = pageToken;
+        do {
+            RequestSpecification request =
+                    token.isEmpty() ? given() : given().header("Authorization", "Bearer " + token);
+            String start =
+                    next.isEmpty()
+                            ? ""
+                            : "&pageToken=" + URLEncoder.encode(next, StandardCharsets.UTF_8);
+            JsonNode page = json(request.get("/streams?" + query + start), 200);
+            page.get("streams").forEach(streams::add);
+            next = page.path("nextPageToken").asText("");
+        } while (!next.isEmpty());
+        return streams;
     }
 
     /// {@return the types of the events of a read}

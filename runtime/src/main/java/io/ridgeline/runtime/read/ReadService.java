@@ -60,6 +60,10 @@ public final class ReadService {
     private final ShortReadsCall.Threads fetchingThreads;
     private final BlockingCalls listings = new BlockingCalls("searches for streams", 2);
 
+    /// Counted apart, so that a node that does not answer delays no local listing.
+    private final BlockingCalls fetchingListings =
+            new BlockingCalls("searches for the streams of other nodes", 8);
+
     /// @param remoteNodes the coordinators that are asked for read indexes
     /// @param unreadResponses shared by all calls of the node
     /// @param readAhead the memory for the pages that all merges keep
@@ -263,19 +267,20 @@ public final class ReadService {
         };
     }
 
-    /// {@return a page of the list of streams}
+    /// {@return a page of the list of streams} It names the partitions that the scope cannot read.
     public CompletableFuture<ListStreamsResponse> listStreams(
-            ListStreamsRequest request, CallAccess caller) {
+            ListStreamsRequest request, CallAccess caller, ReadScope scope) {
         ListStreamsRequest parsed =
                 request.getWholeName()
                         ? request
                         : request.toBuilder()
                                 .setPrefix(PrefixParser.parse("prefix", request.getPrefix()))
                                 .build();
-        return listings.run(() -> {
+        BlockingCalls calls = scope.equals(here) ? listings : fetchingListings;
+        return calls.run(() -> {
             StreamListing listing = new StreamListing(parsed, caller);
-            new ListingFreshness(readIndexes, settings.timeout()).await(parsed, node.partitions());
-            return listing.read(node.partitions(), node.addresses());
+            new ListingFreshness(readIndexes, settings.timeout()).await(parsed, scope.partitions());
+            return listing.read(scope.partitions(), node.addresses());
         });
     }
 

@@ -60,7 +60,9 @@ public final class StoreCommands {
         add(
                 TimersGrpc.getResumeTimersMethod(),
                 audit.audited((_, caller) -> timers.resume(caller)));
-        add(AdminGrpc.getListStreamsMethod(), reads::listStreams);
+        add(
+                AdminGrpc.getListStreamsMethod(),
+                (request, caller) -> reads.listStreams(request, caller, reads.scope()));
     }
 
     private <Q, R> void add(MethodDescriptor<Q, R> method, Command<Q, R> handler) {

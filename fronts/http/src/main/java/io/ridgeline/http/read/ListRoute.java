@@ -1,32 +1,36 @@
 package io.ridgeline.http.read;
 
+import io.ridgeline.admin.json.ClientJson;
+import io.ridgeline.admin.json.JsonFields;
+import io.ridgeline.api.forms.Micros;
+import io.ridgeline.api.forms.StreamPager;
+import io.ridgeline.api.v1.AdminGrpc;
 import io.ridgeline.api.v1.ListStreamsRequest;
-import io.ridgeline.front.ClientPool;
-import io.ridgeline.front.StreamPages;
+import io.ridgeline.api.v1.ListStreamsResponse;
+import io.ridgeline.api.v1.StreamSummary;
+import io.ridgeline.client.StreamPage;
 import io.ridgeline.http.exchange.Exchange;
 import io.ridgeline.http.exchange.Parameters;
 import io.ridgeline.http.exchange.Problem;
 import io.ridgeline.http.exchange.Route;
+import io.ridgeline.runtime.call.UnaryResponses;
 import io.ridgeline.runtime.refusal.Refusal;
+import io.ridgeline.runtime.refusal.RefusedException;
+import io.ridgeline.runtime.store.Store;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpMethod;
 import java.util.List;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Semaphore;
 
 /// Lists streams.
 public final class ListRoute {
     private static final int LIMIT_MAX = 1_000;
 
-    /// Each listing may hold a client, and a page of every partition.
+    /// Each listing may hold a worker thread, and a page of every partition.
     private static final int LISTINGS_MAX = 8;
 
-    private final ClientPool clients;
     private final Semaphore listings = new Semaphore(LISTINGS_MAX);
-
-    /// @param clients reaches the other nodes
-    public ListRoute(ClientPool clients) {
-        this.clients = clients;
-    }
 
     /// {@return the route}
     public Route route() {
@@ -43,15 +47,39 @@ public final class ListRoute {
                         .build();
 
         String token = parameters.text("pageToken").orElse("");
-        StreamPages pages =
-                new StreamPages(
-                        exchange.store(), clients, Exchange.credentialsOf(exchange.request()));
+        Store store = exchange.store();
+        StreamPager pager = new StreamPager(part -> ask(store, part), request);
         if (!listings.tryAcquire()) {
             throw new Problem(Refusal.overloaded(LISTINGS_MAX + " listings at a time", 1_000));
         }
         return exchange.context()
-                .executeBlocking(() -> pages.page(request, token), false)
+                .executeBlocking(() -> json(pager.page(token)), false)
                 .andThen(_ -> listings.release())
                 .onSuccess(page -> exchange.reply().send(200, page));
+    }
+
+    private static ListStreamsResponse ask(Store store, ListStreamsRequest request) {
+        try {
+            return store.command(AdminGrpc.getListStreamsMethod(), request).join();
+        } catch (CompletionException e) {
+            throw new RefusedException(UnaryResponses.refusal(e));
+        }
+    }
+
+    private static JsonFields json(ListStreamsResponse page) {
+        return new JsonFields()
+                .put("streams", page.getStreamsList(), ListRoute::summary)
+                .putOrNull("nextPageToken", page.getNextPageToken());
+    }
+
+    private static JsonFields summary(StreamSummary stream) {
+        return ClientJson.of(
+                new StreamPage.Summary(
+                        stream.getStream(),
+                        stream.getPartitionKey(),
+                        stream.getPartition(),
+                        stream.getLastVersion(),
+                        stream.getEvents(),
+                        Micros.toInstant(stream.getLastChangeMicros())));
     }
 }

@@ -42,7 +42,11 @@ public final class AdminService implements BindableService {
                 .unary(
                         AdminGrpc.getGetDiagnosticsMethod(),
                         (_, caller) -> monitoring.diagnostics(caller))
-                .unary(AdminGrpc.getListStreamsMethod(), features.reads()::listStreams)
+                .unary(
+                        AdminGrpc.getListStreamsMethod(),
+                        (request, caller) ->
+                                features.reads()
+                                        .listStreams(request, caller, features.reads().scope(true)))
                 .unary(AdminGrpc.getTransferPartitionMethod(), audited(commands::transfer))
                 .unary(AdminGrpc.getChangeQuorumMethod(), audited(commands::changeQuorum))
                 .unary(AdminGrpc.getFinishUpgradeMethod(), audited(commands::finishUpgrade))

@@ -45,7 +45,9 @@ final class FetchCodec {
         SELECT,
         FIRST_VERSIONS,
         /// Only from log version 7 on.
-        EVENT_KEYS
+        EVENT_KEYS,
+        /// Asks for the next names of streams. Release 0.5 does not know it.
+        STREAM_NAMES
     }
 
     static <T> void list(Collection<T> values, ByteWriter out, BiConsumer<T, ByteWriter> value) {

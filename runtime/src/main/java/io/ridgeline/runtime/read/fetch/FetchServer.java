@@ -16,6 +16,7 @@ import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.codec.ByteReader;
 import io.ridgeline.spi.codec.ByteWriter;
+import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.EventLocation;
 import io.ridgeline.spi.storage.Search;
@@ -34,6 +35,9 @@ import java.util.concurrent.TimeUnit;
 final class FetchServer {
     /// Keeps an answer within the size of a message, unless it is a single transaction.
     private static final int PAGE_BYTES_MAX = 256 << 10;
+
+    /// A `char` has up to three bytes in UTF-8.
+    private static final int PAGE_CHARS_MAX = PAGE_BYTES_MAX / 3;
 
     private final NodeContext context;
     private final LocalPartitions partitions;
@@ -142,8 +146,24 @@ final class FetchServer {
                                 FetchCodec.stream(first.getKey(), out);
                                 out.varint(first.getValue());
                             });
+            case STREAM_NAMES ->
+                    FetchCodec.optional(
+                            log.streams(in.string(), FetchCodec.stream(in), in.small())
+                                    .orElse(null),
+                            out,
+                            FetchServer::writeNames);
             case WATCH, READ_INDEX -> throw new IllegalArgumentException("not a read: " + kind);
         }
+    }
+
+    /// Writes the names that fit into a page, and a flag for whether any are left out.
+    private static void writeNames(List<StreamKey> names, ByteWriter out) {
+        int count = 0;
+        for (int chars = 0; count < names.size() && chars < PAGE_CHARS_MAX; count++) {
+            chars += names.get(count).partitionKey().length() + names.get(count).stream().length();
+        }
+        FetchCodec.list(names.subList(0, count), out, FetchCodec::stream);
+        out.u8(count < names.size() ? 1 : 0);
     }
 
     private static int pageBytes(ByteReader in) {

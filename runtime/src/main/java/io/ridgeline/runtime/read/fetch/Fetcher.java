@@ -244,11 +244,17 @@ public final class Fetcher implements LocalPartitions.Replicas {
             watch(List.of(partition));
             Remote next = remoteOf(partition);
             if (next.node().equals(first.node())
+                    || !knows(next.node(), kind)
                     || next.state().history() != first.state().history()) {
                 throw e;
             }
             return ask(next, partition, kind, readTimeout, arguments);
         }
+    }
+
+    /// {@return whether the release of a node knows a kind of request}
+    boolean knows(NodeId node, Kind kind) {
+        return kind != Kind.STREAM_NAMES || context.peerMessages().knowsNewTypes(node);
     }
 
     /// {@return the read index that the replica finds} Blocks.

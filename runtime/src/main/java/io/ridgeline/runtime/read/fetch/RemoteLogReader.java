@@ -11,6 +11,7 @@ import io.ridgeline.spi.storage.EventLocation;
 import io.ridgeline.spi.storage.LogReader;
 import io.ridgeline.spi.storage.Search;
 import io.ridgeline.spi.storage.Selection;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -113,6 +114,34 @@ record RemoteLogReader(FetchedPartition partition, Fetcher fetcher) implements L
         return in.flag()
                 ? Optional.of(new EventLocation(FetchCodec.entry(in), in.small()))
                 : Optional.empty();
+    }
+
+    /// A node that cannot be asked for names counts as one without an index, so its log is scanned.
+    @Override
+    public Optional<List<StreamKey>> streams(
+            String prefix, StreamKey after, long lastIndex, int countMax) {
+        FetchedPartition.Remote remote = partition.remote();
+        if (remote != null && !fetcher.knows(remote.node(), Kind.STREAM_NAMES)) {
+            return Optional.empty();
+        }
+        List<StreamKey> names = new ArrayList<>();
+        ByteReader in;
+        do {
+            in =
+                    ask(
+                            Kind.STREAM_NAMES,
+                            lastIndex,
+                            out -> {
+                                out.string(prefix);
+                                FetchCodec.stream(names.isEmpty() ? after : names.getLast(), out);
+                                out.varint(countMax - names.size());
+                            });
+            if (!in.flag()) {
+                return Optional.empty();
+            }
+            names.addAll(FetchCodec.list(in, FetchCodec::stream));
+        } while (in.flag());
+        return Optional.of(names);
     }
 
     @Override

@@ -2,13 +2,12 @@ package io.ridgeline.runtime.read.listing;
 
 import io.ridgeline.api.v1.ListStreamsRequest;
 import io.ridgeline.engine.request.ReadIndexRequest.Level;
+import io.ridgeline.runtime.read.position.LocalPartitions;
 import io.ridgeline.runtime.read.position.ReadIndex;
 import io.ridgeline.runtime.read.position.ReadIndexes;
 import io.ridgeline.runtime.refusal.PartitionRefusals;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
-import io.ridgeline.runtime.shard.PartitionTable;
-import io.ridgeline.spi.event.Slots;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -17,18 +16,25 @@ import java.util.concurrent.TimeUnit;
 
 /// Makes a list of streams linearizable.
 public record ListingFreshness(ReadIndexes readIndexes, Duration timeout) {
-    /// Blocks until the replicas of this node show all that was acknowledged before. The listing
-    /// itself deals with the partitions that it cannot read.
+    /// Blocks until the replicas that the listing reads show all that was acknowledged before. The
+    /// listing itself deals with the partitions that it cannot read.
     ///
     /// @throws RefusedException if a partition has no quorum
-    public void await(ListStreamsRequest request, PartitionTable partitions) {
-
+    public void await(ListStreamsRequest request, LocalPartitions partitions) {
         Collection<Partition> searched =
                 request.getWholeName()
-                        ? partitions.allOfSlot(Slots.slotOf(request.getPrefix()))
-                        : partitions.all();
+                        ? partitions.allOfKey(request.getPrefix())
+                        : partitions.partitions(List.of());
         List<CompletableFuture<ReadIndex>> indexes =
-                searched.stream().filter(ListingFreshness::canGrow).map(this::request).toList();
+                searched.stream()
+                        .filter(each -> canGrow(each) && !partitions.isFetched(each))
+                        .map(this::request)
+                        .toList();
+        for (Partition each : searched) {
+            if (canGrow(each) && partitions.isFetched(each)) {
+                ReadIndex.UpTo _ = readIndexes.await(each, new Level.Linearizable(), timeout);
+            }
+        }
         for (CompletableFuture<ReadIndex> index : indexes) {
             ReadIndex.UpTo _ = index.join().orThrow();
         }

@@ -8,14 +8,13 @@ import io.ridgeline.runtime.access.CallAccess;
 import io.ridgeline.runtime.access.InternalStreams;
 import io.ridgeline.runtime.read.log.ConfirmedLog;
 import io.ridgeline.runtime.read.position.KeyPartitions;
+import io.ridgeline.runtime.read.position.LocalPartitions;
 import io.ridgeline.runtime.read.position.ReadRefusals;
 import io.ridgeline.runtime.refusal.Addresses;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
-import io.ridgeline.runtime.shard.PartitionTable;
 import io.ridgeline.spi.PartitionId;
-import io.ridgeline.spi.event.Slots;
 import io.ridgeline.spi.event.StreamKey;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -43,7 +42,7 @@ final class NameListing {
 
     private final ListStreamsRequest request;
     private final CallAccess access;
-    private final PartitionTable partitions;
+    private final LocalPartitions partitions;
     private final ListedStreams page;
     private final StreamKey start;
 
@@ -63,7 +62,7 @@ final class NameListing {
     NameListing(
             ListStreamsRequest request,
             CallAccess access,
-            PartitionTable partitions,
+            LocalPartitions partitions,
             ListedStreams page) {
         this.request = request;
         this.access = access;
@@ -128,7 +127,7 @@ final class NameListing {
         List<Partition> named = new ArrayList<>();
         for (int number : new LinkedHashSet<>(request.getByName().getPartitionsList())) {
             PartitionId id = new PartitionId(number);
-            Partition partition = partitions.get(id);
+            Partition partition = partitions.find(id);
             if (partition == null || !partition.hasBegun()) {
                 throw new RefusedException(ReadRefusals.notBegun(id));
             }
@@ -196,7 +195,7 @@ final class NameListing {
     }
 
     private void add(StreamKey stream) {
-        List<Partition> ofKey = partitions.allOfSlot(Slots.slotOf(stream.partitionKey()));
+        List<Partition> ofKey = partitions.allOfKey(stream.partitionKey());
         int end = ofKey.size();
         while (end > 0 && !owners.contains(ofKey.get(end - 1))) {
             end--;

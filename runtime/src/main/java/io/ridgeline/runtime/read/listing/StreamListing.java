@@ -8,16 +8,15 @@ import io.ridgeline.runtime.access.CallAccess;
 import io.ridgeline.runtime.access.InternalStreams;
 import io.ridgeline.runtime.read.log.ConfirmedLog;
 import io.ridgeline.runtime.read.position.KeyPartitions;
+import io.ridgeline.runtime.read.position.LocalPartitions;
 import io.ridgeline.runtime.read.position.ReadRefusals;
 import io.ridgeline.runtime.refusal.Addresses;
 import io.ridgeline.runtime.refusal.PartitionRefusals;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
-import io.ridgeline.runtime.shard.PartitionTable;
 import io.ridgeline.spi.PartitionId;
 import io.ridgeline.spi.event.Events;
-import io.ridgeline.spi.event.Slots;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.event.Trim;
@@ -108,7 +107,7 @@ public final class StreamListing {
     ///
     /// @throws RefusedException if the token is not valid, or if this node cannot read its
     ///   partition
-    public ListStreamsResponse read(PartitionTable partitions, Addresses addresses) {
+    public ListStreamsResponse read(LocalPartitions partitions, Addresses addresses) {
         if (request.getUnwrittenTombstones()) {
             page.response().setUnwrittenTombstones(true);
             return scan(partitions, addresses);
@@ -132,9 +131,9 @@ public final class StreamListing {
         return scan(partitions, addresses);
     }
 
-    private ListStreamsResponse scan(PartitionTable partitions, Addresses addresses) {
+    private ListStreamsResponse scan(LocalPartitions partitions, Addresses addresses) {
         PageToken start = PageToken.parse(request.getPageToken());
-        Partition named = partitions.get(start.owner());
+        Partition named = partitions.find(start.owner());
         if (named == null || !named.hasBegun()) {
             throw new RefusedException(ReadRefusals.notBegun(start.owner()));
         }
@@ -173,12 +172,12 @@ public final class StreamListing {
         return page.response().build();
     }
 
-    private ListStreamsResponse lookUp(PartitionTable partitions, Addresses addresses) {
+    private ListStreamsResponse lookUp(LocalPartitions partitions, Addresses addresses) {
         String name = request.getPrefix();
         if (name.isEmpty() || SystemNames.isReserved(name) || !access.canSee(name)) {
             return page.response().build();
         }
-        KeyPartitions ofKey = new KeyPartitions(partitions.allOfSlot(Slots.slotOf(name)));
+        KeyPartitions ofKey = new KeyPartitions(partitions.allOfKey(name));
         for (Partition searched : ofKey.all()) {
             Refusal obstacle = findObstacle(ofKey.owner(), searched, addresses);
             if (obstacle != null) {
@@ -203,10 +202,15 @@ public final class StreamListing {
                 : PartitionRefusals.unreadable(owner.id());
     }
 
-    static boolean hasHandedOver(Partition partition, PartitionTable partitions) {
+    static boolean hasHandedOver(Partition partition, LocalPartitions partitions) {
         List<Partition> begun = partition.begunChildren();
-        if (!begun.isEmpty()
-                && begun.size() < partitions.lineage().childrenOf(partition.id()).size()) {
+        // Another node can report the end of a partition before its children have begun here.
+        boolean awaitsChildren =
+                begun.isEmpty()
+                        ? partitions.isFetched(partition) && partition.published().end() != null
+                        : begun.size()
+                                < partitions.table().lineage().childrenOf(partition.id()).size();
+        if (awaitsChildren) {
             throw new RefusedException(ReadRefusals.awaitingChildren(partition.id()));
         }
         return !begun.isEmpty();
@@ -214,7 +218,7 @@ public final class StreamListing {
 
     /// {@return the sequence at which the next page begins; empty at the end of the partition}
     private OptionalLong search(
-            PartitionTable partitions, Partition owner, Partition partition, long fromSequence) {
+            LocalPartitions partitions, Partition owner, Partition partition, long fromSequence) {
         PartitionView confirmed = partition.published();
         ConfirmedLog log = ConfirmedLog.of(partition, confirmed);
         long next = fromSequence;
@@ -226,8 +230,7 @@ public final class StreamListing {
                 Events event = transaction.events();
                 while (event.next()) {
                     if (event.sequence() >= next && isCandidate(transaction, event)) {
-                        List<Partition> ofKey =
-                                partitions.allOfSlot(Slots.slotOf(transaction.partitionKey()));
+                        List<Partition> ofKey = partitions.allOfKey(transaction.partitionKey());
                         if (!ofKey.contains(owner)) {
                             continue;
                         }

@@ -75,14 +75,30 @@ public final class LocalPartitions {
         return partition;
     }
 
+    /// {@return the partitions that have had a key, oldest first, readable or not}
+    public List<Partition> allOfKey(String partitionKey) {
+        List<Partition> all = table().allOfSlot(Slots.slotOf(partitionKey));
+        all.replaceAll(replicas::of);
+        return all;
+    }
+
+    /// {@return all partitions that have begun, sorted, readable or not} Does not block.
+    public List<Partition> all() {
+        return table().all().stream().map(replicas::of).toList();
+    }
+
+    /// {@return whether a partition is read from the replica of another node}
+    public boolean isFetched(Partition partition) {
+        Partition local = table().get(partition.id());
+        return local != null && !local.servesReads() && partition.servesReads();
+    }
+
     /// {@return the partitions of a key, which must be readable here}
     public KeyPartitions localPartitionsOfKey(String partitionKey) {
         if (partitionKey.isEmpty()) {
             throw RefusedException.invalid("partition_key", "is empty");
         }
-        List<Partition> all = table().allOfSlot(Slots.slotOf(partitionKey));
-        all.replaceAll(replicas::of);
-        KeyPartitions ofKey = new KeyPartitions(all);
+        KeyPartitions ofKey = new KeyPartitions(allOfKey(partitionKey));
         requireLocal(ofKey.owner());
         for (Partition ancestor : ofKey.ancestors()) {
             lastSequenceOfEnded(requireReadable(ancestor));
@@ -101,7 +117,7 @@ public final class LocalPartitions {
     public Collection<Partition> partitions(List<Integer> numbers) {
         List<Partition> selected =
                 numbers.isEmpty()
-                        ? table().all().stream().map(replicas::of).toList()
+                        ? all()
                         : numbers.stream()
                                 .distinct()
                                 .map(this::partition)
