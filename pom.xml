@@ -50,7 +50,6 @@
     <module>plugins/storage-postgres</module>
     <module>runtime</module>
     <module>deployment</module>
-    <module>fronts/support</module>
     <module>fronts/console</module>
     <module>fronts/kurrentdb</module>
     <module>fronts/http</module>
@@ -388,11 +387,6 @@
       <dependency>
         <groupId>io.ridgeline</groupId>
         <artifactId>ridgeline-deployment</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.ridgeline</groupId>
-        <artifactId>ridgeline-front-support</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -25,10 +25,6 @@
       <groupId>io.ridgeline</groupId>
       <artifactId>ridgeline-admin</artifactId>
     </dependency>
-    <dependency>
-      <groupId>io.ridgeline</groupId>
-      <artifactId>ridgeline-front-support</artifactId>
-    </dependency>
     <!-- gRPC brings it anyway. -->
     <dependency>
       <groupId>com.google.guava</groupId>

@@ -221,8 +221,6 @@ class ArchitectureTest {
                     .definedBy("io.ridgeline.kurrentdb..")
                     .layer("console")
                     .definedBy("io.ridgeline.console..")
-                    .layer("support")
-                    .definedBy("io.ridgeline.front..")
                     .whereLayer("http")
                     .mayNotBeAccessedByAnyLayer()
                     .whereLayer("kurrentdb")

@@ -3,7 +3,6 @@ package io.ridgeline.console;
 import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.RidgelineClient;
-import io.ridgeline.front.ClientPool;
 import io.ridgeline.runtime.access.AccessControl;
 import io.ridgeline.runtime.access.Authentication;
 import io.ridgeline.runtime.access.Credentials;

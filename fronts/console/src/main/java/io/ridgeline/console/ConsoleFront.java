@@ -2,7 +2,6 @@ package io.ridgeline.console;
 
 import com.google.common.base.Suppliers;
 import io.ridgeline.client.ErrorCode;
-import io.ridgeline.front.ClientPool;
 import io.ridgeline.runtime.node.Front;
 import io.ridgeline.runtime.node.Node;
 import io.vertx.core.http.HttpHeaders;

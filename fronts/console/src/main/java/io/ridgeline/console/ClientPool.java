@@ -1,4 +1,4 @@
-package io.ridgeline.front;
+package io.ridgeline.console;
 
 import io.netty.util.NetUtil;
 import io.ridgeline.admin.OperationException;

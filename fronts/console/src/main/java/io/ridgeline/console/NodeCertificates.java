@@ -1,4 +1,4 @@
-package io.ridgeline.front;
+package io.ridgeline.console;
 
 import io.ridgeline.admin.OperationException;
 import io.ridgeline.client.ErrorCode;

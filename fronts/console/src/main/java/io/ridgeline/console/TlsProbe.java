@@ -1,4 +1,4 @@
-package io.ridgeline.front;
+package io.ridgeline.console;
 
 import io.vertx.core.net.HostAndPort;
 import java.io.IOException;
