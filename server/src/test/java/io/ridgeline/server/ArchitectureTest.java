@@ -228,6 +228,19 @@ class ArchitectureTest {
                     .whereLayer("console")
                     .mayNotBeAccessedByAnyLayer();
 
+    /// Only the console is a client of its cluster (decision 28). Other fronts have the `Store`.
+    @ArchTest
+    static final ArchRule aNodeDoesNotCallItselfThroughAClient =
+            noClasses()
+                    .that()
+                    .resideInAnyPackage(
+                            "io.ridgeline.runtime..",
+                            "io.ridgeline.http..",
+                            "io.ridgeline.kurrentdb..")
+                    .should()
+                    .dependOnClassesThat()
+                    .haveFullyQualifiedName("io.ridgeline.client.RidgelineClient");
+
     /// Forms that a front shares with the client belong into `io.ridgeline.api.forms`.
     @ArchTest
     static final ArchRule noFrontUsesTheInternalsOfTheClient =

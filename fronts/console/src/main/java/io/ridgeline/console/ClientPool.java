@@ -22,10 +22,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import javax.security.auth.x500.X500Principal;
 
-/// Keeps a client for each login while it is in use, so that an unused front has neither threads
+/// Keeps a client for each login while it is in use, so that an unused console has neither threads
 /// nor connections. Thread-safe.
-public final class ClientPool {
-    /// Each of two fronts has a pool.
+final class ClientPool {
     private static final int CLIENTS_MAX = 8;
 
     private static final Duration IDLE_TIME = Duration.ofSeconds(30);
@@ -53,14 +52,14 @@ public final class ClientPool {
     }
 
     /// @param ownChain the current certificate of this node and its issuers; none without TLS
-    public ClientPool(Node node, Supplier<List<X509Certificate>> ownChain, Vertx vertx) {
+    ClientPool(Node node, Supplier<List<X509Certificate>> ownChain, Vertx vertx) {
         this.node = node;
         this.ownChain = ownChain;
         this.vertx = vertx;
     }
 
     /// Runs an action with a client that is logged in with verified credentials.
-    public JsonFields use(Credentials credentials, Function<RidgelineClient, JsonFields> action) {
+    JsonFields use(Credentials credentials, Function<RidgelineClient, JsonFields> action) {
         Key key = new Key(credentials, ownChain.get(), usesTls());
         Pooled pooled = acquire(key);
         try {
@@ -85,13 +84,13 @@ public final class ClientPool {
     }
 
     /// {@return the address at which clients reach this node, as host:port}
-    public String advertisedAddress() {
+    String advertisedAddress() {
         return ifRunning(Optional.ofNullable(node.running()))
                 .clientAddress(node.configuration().node());
     }
 
     /// Closes all clients, which ends their requests. Call it once the node has stopped.
-    public void close() {
+    void close() {
         List<Pooled> all;
         synchronized (this) {
             all = List.copyOf(clients.values());
@@ -104,7 +103,7 @@ public final class ClientPool {
         Pooled pooled = clients.get(key);
         if (pooled == null) {
             if (clients.size() >= CLIENTS_MAX) {
-                // The limits of the fronts bound the number of those in use.
+                // The console's limit of requests bounds the number of those in use.
                 List.copyOf(clients.keySet()).forEach(this::closeIfIdle);
             }
             pooled = new Pooled(connect(key));
