@@ -25,6 +25,7 @@ import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import io.restassured.RestAssured;
 import io.restassured.specification.RequestSpecification;
+import io.ridgeline.api.v1.AdminGrpc;
 import io.ridgeline.api.v1.AppendAcrossRequest;
 import io.ridgeline.api.v1.AppendInOrderRequest;
 import io.ridgeline.api.v1.AppendRequest;
@@ -103,6 +104,7 @@ import org.junit.jupiter.api.Test;
 
 /// Every gRPC method and HTTP route against every role, with and without a limit to streams. The
 /// methods are those that the node lists by reflection, so a new one fails until it has a row here.
+/// Only those of the service `Admin` need none: they must admit operators, and nobody else.
 /// `ManagementRoutesTest` does the same for routes.
 @Processes
 class AccessMatrixIT {
@@ -279,12 +281,11 @@ class AccessMatrixIT {
                 Audience.WRITERS_OF_THE_STREAM,
                 "EventStore",
                 "Append AppendAcross AppendInOrder");
+        // The rows that follow are the exceptions.
+        for (MethodDescriptor<?, ?> method : AdminGrpc.getServiceDescriptor().getMethods()) {
+            rows.put("Admin/" + method.getBareMethodName(), Audience.OPERATORS);
+        }
         put(rows, Audience.ALL_USERS, "Admin", "GetStatus");
-        put(
-                rows,
-                Audience.OPERATORS,
-                "Admin",
-                "GetNodeDetails ListSubscribers ListLocks ListAuditRecords ListStreams VerifyReplica TransferPartition ChangeReplica ChangeQuorum SyncReplica RecoverPartition RejoinPartition FinishUpgrade GetLayout ChangeLayout");
         put(rows, Audience.UNLIMITED_OPERATORS, "Admin", "GetDiagnostics SkipEvent");
         put(
                 rows,

@@ -1,6 +1,7 @@
 package io.ridgeline.runtime.backup;
 
 import io.grpc.Deadline;
+import io.ridgeline.api.v1.AdminGrpc;
 import io.ridgeline.api.v1.BackupPoint;
 import io.ridgeline.api.v1.BeginRestoreRequest;
 import io.ridgeline.api.v1.BeginRestoreResponse;
@@ -21,6 +22,8 @@ import io.ridgeline.engine.command.AdminCommand;
 import io.ridgeline.engine.state.Origin;
 import io.ridgeline.engine.state.SkippedEvents;
 import io.ridgeline.runtime.access.CallAccess;
+import io.ridgeline.runtime.access.UnaryMethod;
+import io.ridgeline.runtime.access.audit.AuditLog;
 import io.ridgeline.runtime.call.CallDeadlines;
 import io.ridgeline.runtime.command.ShardCommands;
 import io.ridgeline.runtime.context.NodeContext;
@@ -101,6 +104,23 @@ public final class BackupCalls {
             status.addWarnings(
                     "a restore is not finished, so clients are refused; wait for 'ridgeline restore', or repeat it");
         }
+    }
+
+    /// {@return the methods of the service `Admin` that these calls answer}
+    public List<UnaryMethod<?, ?>> methods(AuditLog audit) {
+        return List.of(
+                new UnaryMethod<>(AdminGrpc.getGetBackupPointMethod(), this::point),
+                new UnaryMethod<>(AdminGrpc.getReadTransactionsMethod(), this::transactions),
+                new UnaryMethod<>(AdminGrpc.getListTimeMarksMethod(), this::timeMarks),
+                new UnaryMethod<>(AdminGrpc.getRecordBackupMethod(), this::record),
+                // Skipped events name their streams, which the audit log must not reveal.
+                new UnaryMethod<>(
+                        AdminGrpc.getBeginRestoreMethod(),
+                        audit.audited(
+                                this::begin,
+                                request -> request.toBuilder().clearSkipped().build())),
+                new UnaryMethod<>(AdminGrpc.getRestoreTransactionsMethod(), this::restore),
+                new UnaryMethod<>(AdminGrpc.getFinishRestoreMethod(), audit.audited(this::finish)));
     }
 
     /// {@return the state of a partition, with all events and skips that were acknowledged before}

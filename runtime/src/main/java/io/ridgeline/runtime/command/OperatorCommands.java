@@ -1,5 +1,6 @@
 package io.ridgeline.runtime.command;
 
+import io.ridgeline.api.v1.AdminGrpc;
 import io.ridgeline.api.v1.ChangeQuorumRequest;
 import io.ridgeline.api.v1.ChangeQuorumResponse;
 import io.ridgeline.api.v1.FinishUpgradeRequest;
@@ -8,11 +9,14 @@ import io.ridgeline.api.v1.TransferPartitionRequest;
 import io.ridgeline.api.v1.TransferPartitionResponse;
 import io.ridgeline.engine.Protocol;
 import io.ridgeline.engine.command.AdminCommand;
+import io.ridgeline.runtime.access.UnaryMethod;
+import io.ridgeline.runtime.access.audit.AuditLog;
 import io.ridgeline.runtime.context.NodeContext;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.ProtocolVersions;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -25,6 +29,20 @@ public record OperatorCommands(
         NodeContext context,
         ShardCommands commands,
         Function<NodeId, Optional<ProtocolVersions>> versions) {
+
+    /// {@return the methods of the service `Admin` that these calls answer}
+    public List<UnaryMethod<?, ?>> methods(AuditLog audit) {
+        return List.of(
+                new UnaryMethod<>(
+                        AdminGrpc.getTransferPartitionMethod(),
+                        audit.audited((request, _) -> transfer(request))),
+                new UnaryMethod<>(
+                        AdminGrpc.getChangeQuorumMethod(),
+                        audit.audited((request, _) -> changeQuorum(request))),
+                new UnaryMethod<>(
+                        AdminGrpc.getFinishUpgradeMethod(),
+                        audit.audited((request, _) -> finishUpgrade(request))));
+    }
 
     /// Makes another replica the coordinator.
     public CompletableFuture<TransferPartitionResponse> transfer(TransferPartitionRequest request) {

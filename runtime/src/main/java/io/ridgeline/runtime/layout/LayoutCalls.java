@@ -1,14 +1,18 @@
 package io.ridgeline.runtime.layout;
 
+import io.ridgeline.api.v1.AdminGrpc;
 import io.ridgeline.api.v1.ChangeLayoutRequest;
 import io.ridgeline.api.v1.ChangeLayoutResponse;
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.v1.Layout;
+import io.ridgeline.runtime.access.UnaryMethod;
+import io.ridgeline.runtime.access.audit.AuditLog;
 import io.ridgeline.runtime.call.BlockingCalls;
 import io.ridgeline.runtime.context.NodeContext;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.refusal.Require;
 import io.ridgeline.spi.storage.StorageException;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +34,15 @@ public final class LayoutCalls {
     public void start(LayoutService service) {
         service.start();
         layouts = service;
+    }
+
+    /// {@return the methods of the service `Admin` that these calls answer}
+    public List<UnaryMethod<?, ?>> methods(AuditLog audit) {
+        return List.of(
+                new UnaryMethod<>(AdminGrpc.getGetLayoutMethod(), (_, _) -> describe()),
+                new UnaryMethod<>(
+                        AdminGrpc.getChangeLayoutMethod(),
+                        audit.audited((request, _) -> change(request))));
     }
 
     /// {@return the layout and its progress}

@@ -1,5 +1,6 @@
 package io.ridgeline.runtime.monitoring;
 
+import io.ridgeline.api.v1.AdminGrpc;
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.v1.GetDiagnosticsResponse;
 import io.ridgeline.api.v1.GetStatusResponse;
@@ -14,6 +15,7 @@ import io.ridgeline.engine.request.KeyLock;
 import io.ridgeline.engine.shard.Shard;
 import io.ridgeline.runtime.access.AccessControl;
 import io.ridgeline.runtime.access.CallAccess;
+import io.ridgeline.runtime.access.UnaryMethod;
 import io.ridgeline.runtime.access.audit.AuditLog;
 import io.ridgeline.runtime.call.BlockingCalls;
 import io.ridgeline.runtime.context.RunningNode;
@@ -41,6 +43,18 @@ public record MonitoringCalls(
     private static final int PAGE_BYTES_MAX = 512 << 10;
     private static final int LOCKS_MAX = 1_000;
     private static final long SHARD_SECONDS = 3;
+
+    /// {@return the methods of the service `Admin` that these calls answer}
+    public List<UnaryMethod<?, ?>> methods() {
+        return List.of(
+                new UnaryMethod<>(AdminGrpc.getGetStatusMethod(), (_, _) -> status()),
+                new UnaryMethod<>(AdminGrpc.getGetNodeDetailsMethod(), (_, _) -> details()),
+                new UnaryMethod<>(AdminGrpc.getListSubscribersMethod(), this::subscribers),
+                new UnaryMethod<>(AdminGrpc.getListLocksMethod(), (_, caller) -> locks(caller)),
+                new UnaryMethod<>(AdminGrpc.getListAuditRecordsMethod(), this::auditRecords),
+                new UnaryMethod<>(
+                        AdminGrpc.getGetDiagnosticsMethod(), (_, caller) -> diagnostics(caller)));
+    }
 
     /// {@return the state of the node and its replicas at the moment}
     public CompletableFuture<GetStatusResponse> status() {

@@ -1,5 +1,6 @@
 package io.ridgeline.runtime.repair;
 
+import io.ridgeline.api.v1.AdminGrpc;
 import io.ridgeline.api.v1.ChangeReplicaRequest;
 import io.ridgeline.api.v1.ChangeReplicaResponse;
 import io.ridgeline.api.v1.ErrorCode;
@@ -20,6 +21,8 @@ import io.ridgeline.engine.command.AdminCommand;
 import io.ridgeline.engine.state.PartitionView;
 import io.ridgeline.engine.state.Role;
 import io.ridgeline.runtime.access.CallAccess;
+import io.ridgeline.runtime.access.UnaryMethod;
+import io.ridgeline.runtime.access.audit.AuditLog;
 import io.ridgeline.runtime.call.BlockingCalls;
 import io.ridgeline.runtime.command.CommandRefusals;
 import io.ridgeline.runtime.command.ShardCommands;
@@ -32,6 +35,7 @@ import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.storage.Direction;
 import io.ridgeline.spi.storage.Entry;
 import io.ridgeline.spi.storage.LogPosition;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -48,6 +52,30 @@ public final class RepairCalls {
     /// @param commands executes the commands
     public RepairCalls(ShardCommands commands) {
         this.commands = commands;
+    }
+
+    /// {@return the methods of the service `Admin` that these calls answer}
+    public List<UnaryMethod<?, ?>> methods(AuditLog audit) {
+        return List.of(
+                new UnaryMethod<>(
+                        AdminGrpc.getVerifyReplicaMethod(),
+                        audit.auditedIf(
+                                response -> response.getRepairedEntries() > 0,
+                                (request, _) -> verify(request))),
+                new UnaryMethod<>(
+                        AdminGrpc.getChangeReplicaMethod(),
+                        audit.audited((request, _) -> change(request))),
+                new UnaryMethod<>(
+                        AdminGrpc.getSyncReplicaMethod(),
+                        audit.audited((request, _) -> sync(request))),
+                new UnaryMethod<>(
+                        AdminGrpc.getRecoverPartitionMethod(),
+                        audit.audited((request, _) -> recover(request))),
+                new UnaryMethod<>(
+                        AdminGrpc.getRejoinPartitionMethod(),
+                        audit.audited((request, _) -> rejoin(request))),
+                new UnaryMethod<>(AdminGrpc.getExportReplicaMethod(), this::export),
+                new UnaryMethod<>(AdminGrpc.getSkipEventMethod(), audit.audited(this::skip)));
     }
 
     /// Verifies a part of the replica on this node, and repairs it.

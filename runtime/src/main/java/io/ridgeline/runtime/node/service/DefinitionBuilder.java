@@ -8,12 +8,15 @@ import io.grpc.ServiceDescriptor;
 import io.grpc.stub.ServerCalls;
 import io.ridgeline.runtime.access.CallAccess;
 import io.ridgeline.runtime.access.Command;
+import io.ridgeline.runtime.access.UnaryMethod;
 import io.ridgeline.runtime.call.UnaryResponses;
 import io.ridgeline.runtime.store.Stores;
 import io.ridgeline.runtime.wire.ByteArrayMarshaller;
 import io.ridgeline.runtime.wire.EncodedMessage;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 
 /// Builds a service definition whose methods may exchange encoded messages. Its descriptor must
 /// contain the same method objects that are bound.
@@ -49,6 +52,15 @@ final class DefinitionBuilder {
         unary(method, (request, _) -> stores.ofCurrentCall().command(method, request));
     }
 
+    DefinitionBuilder unary(List<UnaryMethod<?, ?>> table) {
+        table.forEach(this::bindRow);
+        return this;
+    }
+
+    private <Q, R> void bindRow(UnaryMethod<Q, R> row) {
+        unary(row.descriptor(), row.command());
+    }
+
     <Q, R> DefinitionBuilder unary(MethodDescriptor<Q, R> method, Command<Q, R> command) {
         add(
                 method,
@@ -63,7 +75,18 @@ final class DefinitionBuilder {
         methods.add(ServerMethodDefinition.create(method, handler));
     }
 
+    /// @throws IllegalStateException if a method of the proto file is not bound, so that the node
+    ///   does not start
     ServerServiceDefinition build() {
+        Set<String> unbound = new TreeSet<>();
+        generated.getMethods().forEach(method -> unbound.add(method.getFullMethodName()));
+        methods.forEach(method -> unbound.remove(method.getMethodDescriptor().getFullMethodName()));
+        if (!unbound.isEmpty()) {
+            throw new IllegalStateException(
+                    "no handler for "
+                            + unbound
+                            + "; add it to the methods of its feature or service");
+        }
         ServerServiceDefinition.Builder builder =
                 ServerServiceDefinition.builder(descriptor.build());
         methods.forEach(builder::addMethod);
