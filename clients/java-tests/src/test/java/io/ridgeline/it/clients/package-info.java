@@ -1,0 +1,5 @@
+/// The Java client, and the examples for other languages.
+@NullMarked
+package io.ridgeline.it.clients;
+
+import org.jspecify.annotations.NullMarked;
