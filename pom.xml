@@ -56,6 +56,7 @@
     <module>server</module>
     <module>server/embedded</module>
     <module>benchmarks</module>
+    <module>integration-tests/parent</module>
     <module>integration-tests</module>
   </modules>
 
@@ -753,7 +754,7 @@
         <module>.ci/test-journal</module>
       </modules>
     </profile>
-    <!-- The adapters need large downloads, and are no part of a node. -Dquick leaves them out. -->
+    <!-- The adapters need large downloads, and are no part of a node, nor are the modules of tests. -Dquick leaves them out. -->
     <profile>
       <id>adapters</id>
       <activation>
@@ -765,6 +766,10 @@
         <module>clients</module>
         <module>clients/kafka</module>
         <module>integration-tests/compatibility</module>
+        <module>integration-tests/harness</module>
+        <module>clients/java-tests</module>
+        <module>fronts/http/tests</module>
+        <module>fronts/kurrentdb/tests</module>
       </modules>
     </profile>
     <!-- Gives the modules that users build against the form in which they are published; clients/build activates it. -->

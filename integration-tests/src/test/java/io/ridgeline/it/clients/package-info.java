@@ -1,4 +1,4 @@
-/// The Java client, and the examples for other languages.
+/// The examples for other languages.
 @NullMarked
 package io.ridgeline.it.clients;
 

@@ -1,4 +1,4 @@
-/// The HTTP API, as programs and proxies use it.
+/// The HTTP API with browsers, proxies and foreign clients, and the threads of its port.
 @NullMarked
 package io.ridgeline.it.http;
 

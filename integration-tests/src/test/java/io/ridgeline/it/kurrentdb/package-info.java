@@ -1,4 +1,4 @@
-/// KurrentDB's protocol, as its clients use it.
+/// KurrentDB's clients while processes fail.
 @NullMarked
 package io.ridgeline.it.kurrentdb;
 

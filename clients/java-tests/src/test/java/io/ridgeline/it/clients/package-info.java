@@ -1,4 +1,4 @@
-/// The Java client, and the examples for other languages.
+/// The Java client: commands, snapshots and typed events.
 @NullMarked
 package io.ridgeline.it.clients;
 

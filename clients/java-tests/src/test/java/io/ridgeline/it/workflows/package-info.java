@@ -1,4 +1,4 @@
-/// Commands with timers, processes, and the example that combines them.
+/// Commands with timers, and processes.
 @NullMarked
 package io.ridgeline.it.workflows;
 

@@ -1,4 +1,4 @@
-/// The HTTP API, as programs and proxies use it.
+/// The HTTP API, as programs use it.
 @NullMarked
 package io.ridgeline.it.http;
 
