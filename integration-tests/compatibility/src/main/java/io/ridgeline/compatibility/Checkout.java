@@ -51,15 +51,21 @@ record Checkout(Path root) {
     }
 
     /// {@return the files below a folder whose paths end with a suffix; none without the folder}
+    /// Does not enter the output of builds, which the tests of other modules may be changing.
     static List<Path> files(Path folder, String suffix) throws IOException {
         if (!Files.isDirectory(folder)) {
             return List.of();
         }
-        try (Stream<Path> files = Files.walk(folder)) {
-            return files.filter(file -> file.toString().endsWith(suffix))
-                    .filter(Files::isRegularFile)
-                    .sorted()
-                    .toList();
+        List<Path> found = new ArrayList<>();
+        try (Stream<Path> children = Files.list(folder)) {
+            for (Path child : children.toList()) {
+                if (Files.isRegularFile(child) && child.toString().endsWith(suffix)) {
+                    found.add(child);
+                } else if (!child.endsWith("target")) {
+                    found.addAll(files(child, suffix));
+                }
+            }
         }
+        return found.stream().sorted().toList();
     }
 }
