@@ -1,4 +1,4 @@
-/// The examples for other languages.
+/// Releases of applications side by side, and the examples for other languages.
 @NullMarked
 package io.ridgeline.it.clients;
 

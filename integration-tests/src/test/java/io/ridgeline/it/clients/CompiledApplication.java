@@ -78,7 +78,7 @@ final class CompiledApplication implements AutoCloseable {
             path.addAll(jarsIn(release.resolve("client/target")));
             path.addAll(jarsIn(release.resolve("api/target")));
         }
-        path.addAll(jarsIn(TestEnvironment.root().resolve("clients/java-tests/target/jackson")));
+        path.addAll(jarsIn(TestEnvironment.root().resolve("integration-tests/target/jackson")));
         for (String entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
             path.add(Path.of(entry));
         }
