@@ -18,6 +18,10 @@
     </dependency>
     <dependency>
       <groupId>io.ridgeline</groupId>
+      <artifactId>ridgeline-admin</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.ridgeline</groupId>
       <artifactId>ridgeline-launcher</artifactId>
     </dependency>
     <dependency>

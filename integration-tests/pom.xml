@@ -95,6 +95,17 @@
       </exclusions>
     </dependency>
     <dependency>
+      <groupId>io.ridgeline</groupId>
+      <artifactId>ridgeline-input</artifactId>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
       <scope>test</scope>

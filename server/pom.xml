@@ -31,6 +31,10 @@
     </dependency>
     <dependency>
       <groupId>io.ridgeline</groupId>
+      <artifactId>ridgeline-input</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.ridgeline</groupId>
       <artifactId>ridgeline-kurrentdb</artifactId>
     </dependency>
     <dependency>

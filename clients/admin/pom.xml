@@ -10,7 +10,15 @@
 
   <artifactId>ridgeline-admin</artifactId>
   <name>Ridgeline :: admin</name>
-  <description>Internal, not an API: the operations and the JSON that the commands and the console share</description>
+  <description>The Java library for operators of a Ridgeline cluster</description>
+
+  <properties>
+    <isInternal>false</isInternal>
+    <!-- Users run on Java 17 and later. -->
+    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.testRelease>25</maven.compiler.testRelease>
+    <lint.doclint>-Xdoclint:all,-missing</lint.doclint>
+  </properties>
 
   <dependencies>
     <dependency>
@@ -28,6 +36,19 @@
     <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
+    </dependency>
+    <!-- The event store in memory. -->
+    <dependency>
+      <groupId>io.ridgeline</groupId>
+      <artifactId>ridgeline-client</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.awaitility</groupId>
+      <artifactId>awaitility</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>

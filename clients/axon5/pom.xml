@@ -76,6 +76,11 @@
       <artifactId>awaitility</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.ridgeline</groupId>
+      <artifactId>ridgeline-admin</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

@@ -113,6 +113,11 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>com.tngtech.archunit</groupId>
+      <artifactId>archunit-junit5</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
       <scope>test</scope>
@@ -132,13 +137,14 @@
           <artifactId>maven-javadoc-plugin</artifactId>
           <version>${javadoc-plugin.version}</version>
           <configuration>
+            <overview>${project.basedir}/src/main/javadoc/overview.md</overview>
             <groups>
               <group>
                 <title>Applications</title>
                 <packages>io.ridgeline.client.typed:io.ridgeline.client.projection:io.ridgeline.client.process:io.ridgeline.client.testing:io.ridgeline.client.micrometer</packages>
               </group>
               <group>
-                <title>Connection, plain events and operations</title>
+                <title>Connection and plain events</title>
                 <packages>io.ridgeline.client</packages>
               </group>
             </groups>

@@ -141,6 +141,11 @@
       <artifactId>spring-web</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.ridgeline</groupId>
+      <artifactId>ridgeline-admin</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

@@ -27,6 +27,10 @@
     </dependency>
     <dependency>
       <groupId>io.ridgeline</groupId>
+      <artifactId>ridgeline-input</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.ridgeline</groupId>
       <artifactId>ridgeline-front-support</artifactId>
     </dependency>
     <!-- gRPC brings it anyway. -->

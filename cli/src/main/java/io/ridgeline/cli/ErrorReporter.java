@@ -1,7 +1,6 @@
 package io.ridgeline.cli;
 
 import io.ridgeline.admin.OperationException;
-import io.ridgeline.admin.SystemErrors;
 import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.cli.command.ConnectionOptions;
 import io.ridgeline.cli.output.StandardOutput;
@@ -12,6 +11,7 @@ import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.Outcome;
 import io.ridgeline.client.RidgelineException;
 import io.ridgeline.client.projection.ProjectionException;
+import io.ridgeline.input.SystemErrors;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.InvalidPathException;

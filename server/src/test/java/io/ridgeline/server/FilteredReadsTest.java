@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
+import io.ridgeline.admin.Admin;
 import io.ridgeline.client.Append;
 import io.ridgeline.client.AppendResult;
 import io.ridgeline.client.EventData;
@@ -126,7 +127,7 @@ class FilteredReadsTest {
         long start = first.firstSequence();
         List<RecordedEvent> written = all(client.read(partition).from(start));
         for (int place : List.of(3, 700, 701, 1_900)) {
-            client.operations().skip(written.get(place), "test");
+            Admin.of(client).skip(written.get(place), "test");
         }
         client.trim(key + "/c1-0").partitionKey(key).keepLast(5).send();
         client.append(key + "/gone").partitionKey(key).event("T0", "{}").send();

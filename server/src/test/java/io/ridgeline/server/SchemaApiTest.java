@@ -322,7 +322,8 @@ class SchemaApiTest {
 
     @Test
     void readersDoNotSeeTheRegistry() {
-        int partition = Slots.slotOf("$schemas") * client.partitions().size() / Slots.COUNT;
+        int partition =
+                Slots.slotOf("$schemas") * client.lineage().partitions().size() / Slots.COUNT;
         String key =
                 IntStream.range(0, 1_000)
                         .mapToObj(i -> type + i)

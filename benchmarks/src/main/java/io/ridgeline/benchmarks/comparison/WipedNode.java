@@ -1,7 +1,8 @@
 package io.ridgeline.benchmarks.comparison;
 
+import io.ridgeline.admin.Admin;
+import io.ridgeline.admin.NodeStatus;
 import io.ridgeline.benchmarks.process.Processes;
-import io.ridgeline.client.NodeStatus;
 import io.ridgeline.client.RidgelineClient;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -75,7 +76,7 @@ record WipedNode(RidgelineCluster cluster, Path data, Map<Integer, Long> ends) {
 
     private boolean isDegraded() {
         try (RidgelineClient client = RidgelineClient.connect(cluster.server("n1"))) {
-            return client.operations().health().findings().stream()
+            return Admin.of(client).health().findings().stream()
                     .anyMatch(finding -> finding.node().equals(NAME));
         }
     }
@@ -87,7 +88,7 @@ record WipedNode(RidgelineCluster cluster, Path data, Map<Integer, Long> ends) {
 
     private static Map<Integer, Long> watermarks(String server) {
         try (RidgelineClient client = RidgelineClient.connect(server)) {
-            return client.status().partitions().stream()
+            return Admin.of(client).status().partitions().stream()
                     .collect(
                             Collectors.toMap(
                                     NodeStatus.Partition::partition,

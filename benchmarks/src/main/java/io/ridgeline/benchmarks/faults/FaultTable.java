@@ -1,5 +1,6 @@
 package io.ridgeline.benchmarks.faults;
 
+import io.ridgeline.admin.Admin;
 import io.ridgeline.benchmarks.faults.SteadyLoad.Summary;
 import io.ridgeline.benchmarks.process.Processes;
 import io.ridgeline.client.RidgelineClient;
@@ -182,7 +183,7 @@ public final class FaultTable implements Callable<Integer> {
     /// {@return the host that coordinates the most partitions}
     private static int coordinator(RidgelineClient client) {
         Map<String, Long> counts =
-                client.status().partitions().stream()
+                Admin.of(client).status().partitions().stream()
                         .filter(partition -> !partition.coordinator().isEmpty())
                         .collect(
                                 Collectors.groupingBy(

@@ -1,5 +1,6 @@
 package io.ridgeline.benchmarks.faults;
 
+import io.ridgeline.admin.Admin;
 import io.ridgeline.benchmarks.process.Processes;
 import io.ridgeline.client.RidgelineClient;
 import java.io.IOException;
@@ -113,7 +114,7 @@ public final class FullLoadCheck implements Callable<Integer> {
 
     /// Unlike its coordinator, the epoch of a partition also shows a move there and back.
     private static Map<Integer, Long> epochs(RidgelineClient client) {
-        return client.status().partitions().stream()
+        return Admin.of(client).status().partitions().stream()
                 .collect(Collectors.toMap(each -> each.partition(), each -> each.epoch()));
     }
 }

@@ -1,4 +1,4 @@
-package io.ridgeline.admin.input;
+package io.ridgeline.input;
 
 import com.fasterxml.jackson.core.ErrorReportConfiguration;
 import com.fasterxml.jackson.core.JsonEncoding;

@@ -1,4 +1,4 @@
-package io.ridgeline.admin.input;
+package io.ridgeline.input;
 
 import com.fasterxml.jackson.core.JsonToken;
 import io.ridgeline.api.forms.Ids;

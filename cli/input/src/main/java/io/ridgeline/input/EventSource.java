@@ -1,4 +1,4 @@
-package io.ridgeline.admin.input;
+package io.ridgeline.input;
 
 import java.io.Closeable;
 import java.io.IOException;

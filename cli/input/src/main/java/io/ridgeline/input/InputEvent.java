@@ -1,4 +1,4 @@
-package io.ridgeline.admin.input;
+package io.ridgeline.input;
 
 import io.ridgeline.client.EventData;
 import java.util.UUID;

@@ -1,4 +1,4 @@
-package io.ridgeline.admin.input;
+package io.ridgeline.input;
 
 /// An invalid line.
 public final class InputException extends RuntimeException {

@@ -1,4 +1,4 @@
-package io.ridgeline.admin.input;
+package io.ridgeline.input;
 
 /// The limits of a parser, which bound its memory.
 ///

@@ -1,6 +1,6 @@
-package io.ridgeline.admin.input;
+package io.ridgeline.input;
 
-import io.ridgeline.client.internal.Slots;
+import io.ridgeline.spi.event.XxHash64;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Map;
@@ -58,7 +58,7 @@ public final class RepeatedLineCounter {
     public long countAndAdd(String... texts) {
         long hash = 0;
         for (String text : texts) {
-            hash = Slots.hash(text.getBytes(StandardCharsets.UTF_8), hash + 1);
+            hash = XxHash64.hash(text.getBytes(StandardCharsets.UTF_8), hash + 1);
         }
         return distinct == distinctMax && table[place(table, hash)] == 0 ? 0 : countAndAdd(hash);
     }

@@ -1,5 +1,6 @@
 package io.ridgeline.cli.backup;
 
+import io.ridgeline.admin.Admin;
 import io.ridgeline.api.v1.BackupPoint;
 import io.ridgeline.client.Lineage;
 import io.ridgeline.client.RidgelineClient;
@@ -23,7 +24,7 @@ final class BackupCut {
             SortedMap<Integer, BackupPoint> cut =
                     points(
                             Backup.lineage(ends.values()),
-                            partition -> client.backups().point(partition, time));
+                            partition -> Admin.of(client).backups().point(partition, time));
             // The children of a partition that has ended meanwhile may have earlier events.
             if (ended(cut) == ended(ends)) {
                 return cut;
@@ -36,16 +37,19 @@ final class BackupCut {
     }
 
     private static SortedMap<Integer, BackupPoint> presentEnds(RidgelineClient client) {
-        SortedMap<Integer, BackupPoint> points = points(client.lineage(), client.backups()::point);
+        SortedMap<Integer, BackupPoint> points =
+                points(client.lineage(), Admin.of(client).backups()::point);
         Lineage saved = Backup.lineage(points.values());
         if (points.values().stream().noneMatch(each -> lacksChildren(each, saved))) {
             return points;
         }
         // The routing was behind. The ends of the partitions name their children.
         SortedMap<Integer, List<Integer>> parents = new TreeMap<>();
-        PartitionTasks.map(client.end(Source.all()).partitions().keySet(), client.backups()::point)
+        PartitionTasks.map(
+                        client.end(Source.all()).partitions().keySet(),
+                        Admin.of(client).backups()::point)
                 .forEach((partition, point) -> parents.put(partition, point.getParentsList()));
-        return points(new Lineage(parents), client.backups()::point);
+        return points(new Lineage(parents), Admin.of(client).backups()::point);
     }
 
     /// Takes children before their parents, since a trim reaches the parents later.

@@ -2,7 +2,6 @@ package io.ridgeline.cli.backup;
 
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
-import io.ridgeline.admin.SystemErrors;
 import io.ridgeline.api.v1.BackupFile;
 import io.ridgeline.api.v1.BackupManifest;
 import io.ridgeline.api.v1.EventFile;
@@ -14,6 +13,7 @@ import io.ridgeline.cli.backup.BackupException.Code;
 import io.ridgeline.cli.backup.FileCodec.Format;
 import io.ridgeline.cli.backup.store.BackupStore;
 import io.ridgeline.cli.backup.store.LocalStore;
+import io.ridgeline.input.SystemErrors;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;

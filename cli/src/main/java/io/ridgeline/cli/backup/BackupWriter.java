@@ -3,6 +3,9 @@ package io.ridgeline.cli.backup;
 import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.ByteString;
+import io.ridgeline.admin.Admin;
+import io.ridgeline.admin.Backups;
+import io.ridgeline.admin.Users;
 import io.ridgeline.api.v1.BackupFile;
 import io.ridgeline.api.v1.BackupManifest;
 import io.ridgeline.api.v1.BackupPoint;
@@ -13,10 +16,8 @@ import io.ridgeline.api.v1.StoredTransaction;
 import io.ridgeline.api.v1.TransactionPage;
 import io.ridgeline.cli.backup.BackupException.Code;
 import io.ridgeline.cli.output.WorkCounter;
-import io.ridgeline.client.Backups;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.RidgelineException;
-import io.ridgeline.client.Users;
 import io.ridgeline.spi.event.Erasure;
 import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.StreamKey;
@@ -90,7 +91,7 @@ public final class BackupWriter {
         this.isFull = isFull;
         this.workers = workers;
         this.client = client;
-        this.cluster = client.backups();
+        this.cluster = Admin.of(client).backups();
         this.folder = folder;
         this.progress = progress;
         chain = new BackupChain(folder);
@@ -101,7 +102,7 @@ public final class BackupWriter {
         previous = chain.backups().isEmpty() ? null : chain.backups().getLast();
         (previous == null ? chain.unusableNumbers() : List.of(number))
                 .forEach(folder::requireSameKey);
-        users = client.users();
+        users = Admin.of(client).users();
         points = BackupCut.of(client);
     }
 

@@ -1,17 +1,17 @@
 package io.ridgeline.cli.backup;
 
+import io.ridgeline.admin.Admin;
+import io.ridgeline.admin.LayoutChange;
+import io.ridgeline.admin.LayoutStatus;
 import io.ridgeline.cli.backup.BackupException.Code;
-import io.ridgeline.client.LayoutChange;
-import io.ridgeline.client.LayoutStatus;
 import io.ridgeline.client.Lineage;
-import io.ridgeline.client.Operations;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
 /// Repeats the splits and merges of a backup in a new cluster, with their original numbers.
-record LineageReplay(Operations cluster, Lineage lineage) {
+record LineageReplay(Admin cluster, Lineage lineage) {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
     /// The time that a split or merge may take once no replica moves.

@@ -1,5 +1,6 @@
 package io.ridgeline.cli.backup;
 
+import io.ridgeline.admin.Admin;
 import io.ridgeline.admin.Plurals;
 import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.cli.command.ConsentOption;
@@ -95,7 +96,7 @@ public final class RestoreCommand extends BackupSubcommand {
             new Restorer(client, plan).check();
 
             if (addsUsers) {
-                users = users.map(all -> all.missingIn(client.users()));
+                users = users.map(all -> all.missingIn(Admin.of(client).users()));
             }
             progress.next("events checked");
             // A position asks for exactly its events.
@@ -116,7 +117,8 @@ public final class RestoreCommand extends BackupSubcommand {
                 isPaused = new RetentionPauseCheck(client, terminal()).isConfirmed();
                 repeatErasures(client, checked.gaps().erasedLater());
                 if (addsUsers) {
-                    consent.require(users.orElseThrow().addTo(client.users()), terminal());
+                    consent.require(
+                            users.orElseThrow().addTo(Admin.of(client).users()), terminal());
                 }
             }
         }

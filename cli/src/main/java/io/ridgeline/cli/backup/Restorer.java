@@ -1,14 +1,15 @@
 package io.ridgeline.cli.backup;
 
 import com.google.protobuf.ByteString;
+import io.ridgeline.admin.Admin;
+import io.ridgeline.admin.Backups;
+import io.ridgeline.admin.LayoutStatus;
 import io.ridgeline.api.v1.EventFile;
 import io.ridgeline.api.v1.FinishRestoreRequest;
 import io.ridgeline.api.v1.RestoreTransactionsRequest;
 import io.ridgeline.api.v1.StoredTransaction;
 import io.ridgeline.cli.backup.BackupException.Code;
 import io.ridgeline.cli.output.WorkCounter;
-import io.ridgeline.client.Backups;
-import io.ridgeline.client.LayoutStatus;
 import io.ridgeline.client.Lineage;
 import io.ridgeline.client.RidgelineClient;
 import java.util.Collection;
@@ -46,11 +47,11 @@ public final class Restorer {
     /// @param client a client of the new cluster
     public Restorer(RidgelineClient client, RestorePlan plan) {
         this.client = client;
-        this.cluster = client.backups();
+        this.cluster = Admin.of(client).backups();
 
         this.plan = plan;
         this.lineage = plan.lineage();
-        this.replay = new LineageReplay(client.operations(), lineage);
+        this.replay = new LineageReplay(Admin.of(client), lineage);
     }
 
     /// Checks the cluster. Changes nothing.
@@ -100,7 +101,7 @@ public final class Restorer {
     /// next page is on its way.
     private int partitionsAtOnce() {
         long buckets =
-                client.operations().layout().partitions().stream()
+                Admin.of(client).layout().partitions().stream()
                         .map(LayoutStatus.Partition::bucket)
                         .distinct()
                         .count();

@@ -1,5 +1,6 @@
 package io.ridgeline.cli.backup;
 
+import io.ridgeline.admin.Admin;
 import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.api.v1.BackupPoint;
 import io.ridgeline.api.v1.PartitionIncrement;
@@ -96,7 +97,7 @@ final class ScrubCommand extends BackupSubcommand {
         FolderScan scan = new FolderScan(folder, progress);
         if (client != null && !tags.isEmpty()) {
             BackupWriter.requireSameCluster(
-                    folder, new BackupChain(folder).newest(), client.backups().point(0));
+                    folder, new BackupChain(folder).newest(), Admin.of(client).backups().point(0));
             if (!dryRun) {
                 // A replica can still have trimmed events that the erasure has missed on another.
                 BackupWriter.addIncrement(client, folder, counter(progress));
@@ -229,7 +230,7 @@ final class ScrubCommand extends BackupSubcommand {
                             .orElse(0L);
             while (next <= point.getLastSequence()) {
                 List<StoredTransaction> page =
-                        client.backups().read(point, next, point.getLastSequence());
+                        Admin.of(client).backups().read(point, next, point.getLastSequence());
                 erasures.add(point.getPartition(), page);
                 next = page.getLast().getLastSequence() + 1;
             }

@@ -2,9 +2,9 @@ package io.ridgeline.cli.backup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.ridgeline.admin.Users;
 import io.ridgeline.cli.backup.BackupException.Code;
 import io.ridgeline.client.RidgelineClient;
-import io.ridgeline.client.Users;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;

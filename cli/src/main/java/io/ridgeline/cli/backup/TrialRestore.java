@@ -1,13 +1,14 @@
 package io.ridgeline.cli.backup;
 
 import com.google.protobuf.ByteString;
+import io.ridgeline.admin.Admin;
+import io.ridgeline.admin.Backups;
 import io.ridgeline.api.v1.BackupPoint;
 import io.ridgeline.api.v1.EventFile;
 import io.ridgeline.api.v1.StoredTransaction;
 import io.ridgeline.cli.backup.BackupException.Code;
 import io.ridgeline.cli.output.Progress;
 import io.ridgeline.cli.output.WorkCounter;
-import io.ridgeline.client.Backups;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.RidgelineException;
 import io.ridgeline.spi.event.Events;
@@ -38,7 +39,7 @@ final class TrialRestore {
                 progress.expect(plan.events());
                 PartitionTasks.run(
                         plan.lineage().partitions(),
-                        each -> compare(client.backups(), plan, each, progress));
+                        each -> compare(Admin.of(client).backups(), plan, each, progress));
             } catch (RidgelineException e) {
                 throw node.failure("has failed (" + e.getMessage() + ")");
             }

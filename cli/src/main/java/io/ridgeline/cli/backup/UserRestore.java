@@ -1,10 +1,10 @@
 package io.ridgeline.cli.backup;
 
+import io.ridgeline.admin.Users;
 import io.ridgeline.api.v1.AddUserRequest;
 import io.ridgeline.api.v1.UserInfo;
 import io.ridgeline.cli.output.CommandTally;
 import io.ridgeline.client.RidgelineException;
-import io.ridgeline.client.Users;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,5 +1,6 @@
 package io.ridgeline.cli.bench;
 
+import io.ridgeline.admin.Admin;
 import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.cli.command.ClientCommand;
 import io.ridgeline.cli.command.Confirmation;
@@ -198,7 +199,7 @@ public final class BenchCommand extends ClientCommand {
         Terminal terminal = terminal();
         try (RidgelineClient probe = connect()) {
             // Fails at once if no server is reachable, instead of counting errors.
-            probe.status();
+            Admin.of(probe).status();
         }
         boolean writes = what != What.read;
         String action =
@@ -303,7 +304,8 @@ public final class BenchCommand extends ClientCommand {
     private void writeReport(
             Path file, RidgelineClient client, double warmUpSeconds, Terminal terminal)
             throws IOException, InterruptedException {
-        DevNodeControl victim = DevNodeControl.find(devFolder, client.status()).orElse(null);
+        DevNodeControl victim =
+                DevNodeControl.find(devFolder, Admin.of(client).status()).orElse(null);
         require(
                 victim != null || !hasAny("--data"),
                 "--data: the servers are not a healthy cluster of three or more nodes that 'ridgeline dev' runs in "

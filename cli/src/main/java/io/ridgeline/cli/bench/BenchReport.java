@@ -1,9 +1,10 @@
 package io.ridgeline.cli.bench;
 
+import io.ridgeline.admin.Admin;
+import io.ridgeline.admin.NodeStatus;
 import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.admin.json.JsonLines;
 import io.ridgeline.api.v1.NodeDetails;
-import io.ridgeline.client.NodeStatus;
 import io.ridgeline.client.RidgelineClient;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -44,14 +45,14 @@ public record BenchReport(
     /// @param victim the node to take down; null for none
     public Map<String, Object> measure(@Nullable DevNodeControl victim)
             throws InterruptedException {
-        NodeStatus status = client.status();
+        NodeStatus status = Admin.of(client).status();
         Map<String, Object> report = new LinkedHashMap<>();
         report.put("time", Instant.now().truncatedTo(ChronoUnit.SECONDS));
         report.put("version", status.version());
         report.put("nodes", status.members().stream().map(NodeStatus.Member::node).toList());
         report.put("partitions", client.lineage().live().size());
         report.put("seconds", seconds);
-        try (NodeSamples nodes = new NodeSamples(client.monitoring())) {
+        try (NodeSamples nodes = new NodeSamples(Admin.of(client).monitoring())) {
             progress.accept("warming up");
             bench(TYPICAL_CALLERS, SIZES_BYTES.getFirst(), warmUpSeconds).append();
             report.put("runs", measureGrid(nodes));

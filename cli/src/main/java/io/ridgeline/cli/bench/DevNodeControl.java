@@ -1,6 +1,6 @@
 package io.ridgeline.cli.bench;
 
-import io.ridgeline.client.NodeStatus;
+import io.ridgeline.admin.NodeStatus;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;

@@ -1,8 +1,8 @@
 package io.ridgeline.cli.bench;
 
+import io.ridgeline.admin.Monitoring;
 import io.ridgeline.api.v1.NodeDetails;
 import io.ridgeline.api.v1.ReplicaLag;
-import io.ridgeline.client.Monitoring;
 import io.ridgeline.client.RidgelineException;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.ridgeline.cli.cluster;
 
+import io.ridgeline.admin.Admin;
 import io.ridgeline.admin.AuditText;
 import io.ridgeline.api.v1.AuditRecord;
 import io.ridgeline.api.v1.ListAuditRecordsRequest;
@@ -59,7 +60,7 @@ public final class AuditCommand extends MonitoringCommand {
                         .setLimit(limit)
                         .build();
         List<AuditRecord> all =
-                answered(client.monitoring().auditRecords(request)).values().stream()
+                answered(Admin.of(client).monitoring().auditRecords(request)).values().stream()
                         .flatMap(List::stream)
                         .sorted(Comparator.comparingLong(AuditRecord::getTimeMillis))
                         .toList();

@@ -1,8 +1,8 @@
 package io.ridgeline.cli.cluster;
 
+import io.ridgeline.admin.LayoutChange;
 import io.ridgeline.admin.LayoutUpdate;
 import io.ridgeline.admin.OperationContext;
-import io.ridgeline.client.LayoutChange;
 import picocli.CommandLine.Command;
 
 @Command(name = "balance", description = "Spread replicas and coordinators evenly over the nodes.")

@@ -1,16 +1,17 @@
 package io.ridgeline.cli.cluster;
 
 import com.google.protobuf.Message;
-import io.ridgeline.admin.SystemErrors;
+import io.ridgeline.admin.Admin;
+import io.ridgeline.admin.Monitoring;
 import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.api.v1.ListAuditRecordsRequest;
 import io.ridgeline.cli.command.ConsentOption;
 import io.ridgeline.cli.command.MonitoringCommand;
 import io.ridgeline.cli.output.CommandTally;
 import io.ridgeline.cli.output.Units;
-import io.ridgeline.client.Monitoring;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.RidgelineException;
+import io.ridgeline.input.SystemErrors;
 import io.ridgeline.spi.config.PrivateFiles;
 import java.io.IOException;
 import java.nio.channels.Channels;
@@ -54,7 +55,7 @@ public final class DiagnosticsCommand extends MonitoringCommand {
 
     @Override
     protected void run(RidgelineClient client) {
-        Monitoring monitoring = client.monitoring();
+        Monitoring monitoring = Admin.of(client).monitoring();
         Monitoring.Answers<Map<String, String>> material = monitoring.diagnostics();
         material.byNode()
                 .forEach((node, texts) ->

@@ -1,5 +1,7 @@
 package io.ridgeline.cli.cluster;
 
+import io.ridgeline.admin.Admin;
+import io.ridgeline.admin.Monitoring;
 import io.ridgeline.admin.PartitionNumbers;
 import io.ridgeline.api.v1.BufferUsage;
 import io.ridgeline.api.v1.DiskDetails;
@@ -10,7 +12,6 @@ import io.ridgeline.cli.command.MonitoringCommand;
 import io.ridgeline.cli.output.Style;
 import io.ridgeline.cli.output.Table;
 import io.ridgeline.cli.output.Units;
-import io.ridgeline.client.Monitoring;
 import io.ridgeline.client.RidgelineClient;
 import java.util.Comparator;
 import java.util.List;
@@ -29,7 +30,7 @@ import picocli.CommandLine.Command;
 public final class HealthCommand extends MonitoringCommand {
     @Override
     protected void run(RidgelineClient client) {
-        Monitoring.Answers<NodeDetails> answers = client.monitoring().nodes();
+        Monitoring.Answers<NodeDetails> answers = Admin.of(client).monitoring().nodes();
         List<NodeDetails> nodes = List.copyOf(answered(answers).values());
         if (common.json) {
             printJson(nodes);

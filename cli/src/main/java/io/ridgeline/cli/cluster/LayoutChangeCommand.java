@@ -1,11 +1,12 @@
 package io.ridgeline.cli.cluster;
 
+import io.ridgeline.admin.Admin;
+import io.ridgeline.admin.LayoutChange;
+import io.ridgeline.admin.LayoutStatus;
 import io.ridgeline.admin.LayoutUpdate;
 import io.ridgeline.admin.OperationContext;
 import io.ridgeline.cli.command.ClientCommand;
 import io.ridgeline.cli.output.Terminal;
-import io.ridgeline.client.LayoutChange;
-import io.ridgeline.client.LayoutStatus;
 import io.ridgeline.client.RidgelineClient;
 import java.util.List;
 import picocli.CommandLine.Option;
@@ -51,7 +52,7 @@ abstract class LayoutChangeCommand extends ClientCommand {
                     update.describe(),
                     update.toJson());
             if (waits) {
-                printer.state(printer.follow(client.operations(), layout.version()));
+                printer.state(printer.follow(Admin.of(client), layout.version()));
             } else if (!dryRun && !common.json && !layout.settled()) {
                 terminal.line("Keep all nodes running until 'ridgeline layout --wait' returns.");
             }

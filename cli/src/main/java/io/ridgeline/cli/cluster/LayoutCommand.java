@@ -1,5 +1,6 @@
 package io.ridgeline.cli.cluster;
 
+import io.ridgeline.admin.Admin;
 import io.ridgeline.cli.command.ClientCommand;
 import io.ridgeline.client.RidgelineClient;
 import picocli.CommandLine.Command;
@@ -15,8 +16,7 @@ public final class LayoutCommand extends ClientCommand {
     public Integer call() throws InterruptedException {
         LayoutPrinter printer = new LayoutPrinter(terminal(), common.json);
         try (RidgelineClient client = connect()) {
-            printer.layout(
-                    waits ? printer.follow(client.operations(), 0) : client.operations().layout());
+            printer.layout(waits ? printer.follow(Admin.of(client), 0) : Admin.of(client).layout());
         }
         return 0;
     }

@@ -1,13 +1,13 @@
 package io.ridgeline.cli.cluster;
 
+import io.ridgeline.admin.Admin;
+import io.ridgeline.admin.LayoutStatus;
 import io.ridgeline.admin.LayoutUpdate;
 import io.ridgeline.admin.PartitionNumbers;
 import io.ridgeline.admin.json.ClientJson;
 import io.ridgeline.cli.output.Style;
 import io.ridgeline.cli.output.Table;
 import io.ridgeline.cli.output.Terminal;
-import io.ridgeline.client.LayoutStatus;
-import io.ridgeline.client.Operations;
 import java.time.Duration;
 import java.util.List;
 
@@ -16,7 +16,7 @@ record LayoutPrinter(Terminal terminal, boolean json) {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
     /// Prints the progress to standard error until a layout of at least a version is settled.
-    LayoutStatus follow(Operations operations, long version) throws InterruptedException {
+    LayoutStatus follow(Admin operations, long version) throws InterruptedException {
         terminal.flush();
 
         String printed = "";

@@ -1,7 +1,7 @@
 package io.ridgeline.cli.cluster;
 
+import io.ridgeline.admin.LayoutChange;
 import io.ridgeline.cli.command.CommandGroup;
-import io.ridgeline.client.LayoutChange;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;

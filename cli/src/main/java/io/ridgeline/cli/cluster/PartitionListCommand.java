@@ -1,5 +1,6 @@
 package io.ridgeline.cli.cluster;
 
+import io.ridgeline.admin.Admin;
 import io.ridgeline.admin.PartitionNumbers;
 import io.ridgeline.api.v1.NodeDetails;
 import io.ridgeline.api.v1.PartitionDetails;
@@ -29,7 +30,7 @@ final class PartitionListCommand extends MonitoringCommand {
     @Override
     protected void run(RidgelineClient client) {
         SortedMap<Integer, PartitionDetails> partitions = new TreeMap<>(Integer::compareUnsigned);
-        for (NodeDetails node : answered(client.monitoring().nodes()).values()) {
+        for (NodeDetails node : answered(Admin.of(client).monitoring().nodes()).values()) {
             node.getPartitionsList()
                     .forEach(each ->
                             partitions.merge(

@@ -2,9 +2,9 @@ package io.ridgeline.cli.cluster;
 
 import io.ridgeline.admin.OperationContext;
 import io.ridgeline.admin.Recovery;
+import io.ridgeline.admin.RecoveryPlan;
 import io.ridgeline.cli.output.Style;
 import io.ridgeline.cli.output.Table;
-import io.ridgeline.client.RecoveryPlan;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,9 +1,9 @@
 package io.ridgeline.cli.cluster;
 
 import io.ridgeline.admin.OperationContext;
+import io.ridgeline.admin.ReplicaAction;
 import io.ridgeline.admin.ReplicaChange;
 import io.ridgeline.cli.output.Progress;
-import io.ridgeline.client.ReplicaAction;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;

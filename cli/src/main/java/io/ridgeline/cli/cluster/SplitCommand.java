@@ -1,6 +1,6 @@
 package io.ridgeline.cli.cluster;
 
-import io.ridgeline.client.LayoutChange;
+import io.ridgeline.admin.LayoutChange;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;

@@ -1,5 +1,8 @@
 package io.ridgeline.cli.cluster;
 
+import io.ridgeline.admin.Admin;
+import io.ridgeline.admin.ClusterHealth;
+import io.ridgeline.admin.NodeStatus;
 import io.ridgeline.admin.PartitionNumbers;
 import io.ridgeline.admin.json.ClientJson;
 import io.ridgeline.api.forms.Release;
@@ -7,8 +10,6 @@ import io.ridgeline.cli.command.MonitoringCommand;
 import io.ridgeline.cli.output.Style;
 import io.ridgeline.cli.output.Table;
 import io.ridgeline.cli.output.Terminal;
-import io.ridgeline.client.ClusterHealth;
-import io.ridgeline.client.NodeStatus;
 import io.ridgeline.client.RidgelineClient;
 import java.time.Duration;
 import java.time.Instant;
@@ -56,14 +57,14 @@ public final class StatusCommand extends MonitoringCommand {
             List<ClusterHealth.Finding> findings,
             Map<String, Release> releases) {
         static Report of(RidgelineClient client) {
-            NodeStatus status = client.status();
+            NodeStatus status = Admin.of(client).status();
             Map<String, Release> releases = new LinkedHashMap<>();
             releases.put(status.node(), new Release(status.version(), ""));
             // A node that is starting knows neither members nor partitions.
             if (status.members().isEmpty()) {
                 return new Report(status, List.of(), releases);
             }
-            ClusterHealth health = client.operations().health();
+            ClusterHealth health = Admin.of(client).health();
             for (NodeStatus.Member member : status.members()) {
                 String node = member.node();
                 String commit = health.commit(node).orElse("");

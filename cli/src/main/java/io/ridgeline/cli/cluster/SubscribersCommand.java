@@ -1,5 +1,6 @@
 package io.ridgeline.cli.cluster;
 
+import io.ridgeline.admin.Admin;
 import io.ridgeline.api.v1.Subscriber;
 import io.ridgeline.cli.command.MonitoringCommand;
 import io.ridgeline.cli.output.Table;
@@ -21,7 +22,7 @@ public final class SubscribersCommand extends MonitoringCommand {
     @Override
     protected void run(RidgelineClient client) {
         List<Subscriber> subscribers =
-                answered(client.monitoring().subscribers()).values().stream()
+                answered(Admin.of(client).monitoring().subscribers()).values().stream()
                         .flatMap(List::stream)
                         .filter(each -> !stalled || each.getStalledSeconds() > 0)
                         .sorted(Comparator.comparing(Subscriber::getName))

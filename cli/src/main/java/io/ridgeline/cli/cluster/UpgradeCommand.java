@@ -1,7 +1,10 @@
 package io.ridgeline.cli.cluster;
 
+import io.ridgeline.admin.Admin;
+import io.ridgeline.admin.NodeStatus;
 import io.ridgeline.admin.OperationContext;
 import io.ridgeline.admin.Upgrade;
+import io.ridgeline.admin.UpgradeStatus;
 import io.ridgeline.admin.json.ClientJson;
 import io.ridgeline.api.forms.Release;
 import io.ridgeline.cli.command.ClientCommand;
@@ -11,9 +14,7 @@ import io.ridgeline.cli.command.MonitoringCommand;
 import io.ridgeline.cli.output.Style;
 import io.ridgeline.cli.output.Table;
 import io.ridgeline.cli.output.Terminal;
-import io.ridgeline.client.NodeStatus;
 import io.ridgeline.client.RidgelineClient;
-import io.ridgeline.client.UpgradeStatus;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -36,7 +37,7 @@ public final class UpgradeCommand extends CommandGroup {
         @Override
         protected void run(RidgelineClient client) {
             Terminal terminal = terminal();
-            UpgradeStatus status = client.operations().upgradeStatus();
+            UpgradeStatus status = Admin.of(client).upgradeStatus();
             if (common.json) {
                 terminal.json(ClientJson.of(status));
                 return;

@@ -1,5 +1,7 @@
 package io.ridgeline.cli.cluster;
 
+import io.ridgeline.admin.Admin;
+import io.ridgeline.admin.Users;
 import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.api.v1.UserChange;
 import io.ridgeline.api.v1.UserInfo;
@@ -14,7 +16,6 @@ import io.ridgeline.cli.output.UserError;
 import io.ridgeline.client.Outcome;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.RidgelineException;
-import io.ridgeline.client.Users;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -104,7 +105,7 @@ public final class UserCommand {
 
         final boolean confirm(RidgelineClient client, String action) {
             if (confirmation.dryRun
-                    && client.users().list().stream()
+                    && Admin.of(client).users().list().stream()
                             .noneMatch(user -> user.getName().equals(name))) {
                 throw new UserError("NOT_FOUND", "there is no user " + name, Map.of("user", name));
             }
@@ -163,7 +164,7 @@ public final class UserCommand {
                 streams.forEach(prefix -> user.addStreams(prefix.shortest()));
             }
             String token = certificate.isEmpty() && subject.isEmpty() ? Users.newToken() : "";
-            change("Added user", token, () -> client.users().add(user.build(), token));
+            change("Added user", token, () -> Admin.of(client).users().add(user.build(), token));
         }
     }
 
@@ -171,7 +172,7 @@ public final class UserCommand {
     static final class ListAll extends MonitoringCommand {
         @Override
         protected void run(RidgelineClient client) {
-            List<UserInfo> users = client.users().list();
+            List<UserInfo> users = Admin.of(client).users().list();
             Table table =
                     new Table("user", "roles", "streams", "certificate or subject", "defined by");
             for (UserInfo user : users) {
@@ -195,7 +196,7 @@ public final class UserCommand {
         @Override
         protected void run(RidgelineClient client) {
             if (confirm(client, "remove user " + name)) {
-                change("Removed user", "", () -> client.users().remove(name));
+                change("Removed user", "", () -> Admin.of(client).users().remove(name));
             }
         }
     }
@@ -221,7 +222,7 @@ public final class UserCommand {
             change(
                     "Replaced the token of user",
                     token,
-                    () -> client.users().rotate(name, token, grace));
+                    () -> Admin.of(client).users().rotate(name, token, grace));
         }
     }
 }

@@ -2,13 +2,13 @@ package io.ridgeline.cli.cluster;
 
 import io.ridgeline.admin.OperationContext;
 import io.ridgeline.admin.PartitionNumbers;
+import io.ridgeline.admin.PartitionReport;
 import io.ridgeline.admin.Verification;
 import io.ridgeline.cli.command.ConsentOption;
 import io.ridgeline.cli.output.CommandTally;
 import io.ridgeline.cli.output.Progress;
 import io.ridgeline.cli.output.Style;
 import io.ridgeline.cli.output.Terminal;
-import io.ridgeline.client.PartitionReport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package io.ridgeline.cli.command;
 
-import io.ridgeline.admin.SystemErrors;
 import io.ridgeline.cli.output.Terminal;
 import io.ridgeline.cli.output.UserError;
 import io.ridgeline.client.RidgelineClient;
+import io.ridgeline.input.SystemErrors;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

@@ -1,7 +1,7 @@
 package io.ridgeline.cli.command;
 
-import io.ridgeline.admin.SystemErrors;
-import io.ridgeline.admin.input.Encodings;
+import io.ridgeline.input.Encodings;
+import io.ridgeline.input.SystemErrors;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;

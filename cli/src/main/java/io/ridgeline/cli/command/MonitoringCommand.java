@@ -1,10 +1,10 @@
 package io.ridgeline.cli.command;
 
 import com.google.protobuf.Message;
+import io.ridgeline.admin.Monitoring;
 import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.cli.output.Table;
 import io.ridgeline.client.ErrorCode;
-import io.ridgeline.client.Monitoring;
 import io.ridgeline.client.RidgelineClient;
 import java.util.Collection;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.ridgeline.cli.command;
 
-import io.ridgeline.admin.input.Timestamps;
 import io.ridgeline.cli.output.Terminal;
+import io.ridgeline.input.Timestamps;
 import io.ridgeline.spi.event.Ordinals;
 import java.time.DateTimeException;
 import java.time.Duration;

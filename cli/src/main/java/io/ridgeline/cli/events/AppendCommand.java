@@ -1,6 +1,5 @@
 package io.ridgeline.cli.events;
 
-import io.ridgeline.admin.input.Encodings;
 import io.ridgeline.admin.json.ClientJson;
 import io.ridgeline.api.forms.JsonText;
 import io.ridgeline.cli.command.ClientCommand;
@@ -19,6 +18,7 @@ import io.ridgeline.client.StreamRange;
 import io.ridgeline.client.StreamVersions;
 import io.ridgeline.client.Tag;
 import io.ridgeline.client.VersionConflictException;
+import io.ridgeline.input.Encodings;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;

@@ -1,10 +1,10 @@
 package io.ridgeline.cli.events;
 
-import io.ridgeline.admin.SystemErrors;
 import io.ridgeline.cli.command.Converters;
 import io.ridgeline.cli.command.InputFiles;
 import io.ridgeline.client.Position;
 import io.ridgeline.client.SubscriptionBuilder;
+import io.ridgeline.input.SystemErrors;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

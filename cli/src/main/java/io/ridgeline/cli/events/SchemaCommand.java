@@ -1,6 +1,5 @@
 package io.ridgeline.cli.events;
 
-import io.ridgeline.admin.input.Encodings;
 import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.api.forms.Prefixes;
 import io.ridgeline.cli.command.CommonOptions;
@@ -14,6 +13,7 @@ import io.ridgeline.client.Compatibility;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.SchemaDefinition;
 import io.ridgeline.client.Schemas;
+import io.ridgeline.input.Encodings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

@@ -1,5 +1,6 @@
 package io.ridgeline.cli.events;
 
+import io.ridgeline.admin.Admin;
 import io.ridgeline.api.v1.LockedKey;
 import io.ridgeline.cli.command.CommonOptions;
 import io.ridgeline.cli.command.ConsentOption;
@@ -29,7 +30,7 @@ public final class TransactionCommand {
         @Override
         protected void run(RidgelineClient client) {
             List<LockedKey> locks =
-                    answered(client.monitoring().locks()).values().stream()
+                    answered(Admin.of(client).monitoring().locks()).values().stream()
                             .flatMap(List::stream)
                             .sorted(Comparator.comparing(LockedKey::getTransaction))
                             .toList();

@@ -1,12 +1,12 @@
 package io.ridgeline.cli.load;
 
-import io.ridgeline.admin.input.EventSource;
-import io.ridgeline.admin.input.InputEvent;
-import io.ridgeline.admin.input.InputException;
-import io.ridgeline.admin.input.Timestamps;
 import io.ridgeline.api.forms.Ids;
 import io.ridgeline.cli.command.PostgresUrl;
 import io.ridgeline.client.EventData;
+import io.ridgeline.input.EventSource;
+import io.ridgeline.input.InputEvent;
+import io.ridgeline.input.InputException;
+import io.ridgeline.input.Timestamps;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;

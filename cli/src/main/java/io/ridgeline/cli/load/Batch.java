@@ -1,10 +1,10 @@
 package io.ridgeline.cli.load;
 
-import io.ridgeline.admin.input.InputEvent;
 import io.ridgeline.client.Append;
 import io.ridgeline.client.Expect;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Tag;
+import io.ridgeline.input.InputEvent;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -1,14 +1,15 @@
 package io.ridgeline.cli.load;
 
-import io.ridgeline.admin.input.InputEvent;
 import io.ridgeline.api.forms.ErrorKinds;
 import io.ridgeline.client.Append;
 import io.ridgeline.client.AppendResult;
+import io.ridgeline.client.ClusterCalls;
 import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.Expect;
 import io.ridgeline.client.Outcome;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.RidgelineException;
+import io.ridgeline.input.InputEvent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -214,7 +215,8 @@ final class BatchSender {
         List<CompletableFuture<DuplicateCheck>> answers =
                 lines.stream()
                         .map(line ->
-                                client.getAsync(line.event().id(), line.partitionKey())
+                                ClusterCalls.of(client)
+                                        .getAsync(line.event().id(), line.partitionKey())
                                         .thenApply(found ->
                                                 DuplicateCheck.of(line, found, mayBeResent)))
                         .toList();

@@ -1,8 +1,8 @@
 package io.ridgeline.cli.load;
 
-import io.ridgeline.admin.input.InputEvent;
 import io.ridgeline.client.EventData;
 import io.ridgeline.client.RecordedEvent;
+import io.ridgeline.input.InputEvent;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 

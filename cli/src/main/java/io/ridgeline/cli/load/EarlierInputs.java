@@ -1,11 +1,11 @@
 package io.ridgeline.cli.load;
 
-import io.ridgeline.admin.input.InputEvent;
 import io.ridgeline.cli.output.UserError;
 import io.ridgeline.client.InvalidRequestException;
 import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
+import io.ridgeline.input.InputEvent;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

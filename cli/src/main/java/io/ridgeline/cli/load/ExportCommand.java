@@ -1,16 +1,17 @@
 package io.ridgeline.cli.load;
 
-import io.ridgeline.admin.input.InputEvent;
-import io.ridgeline.admin.input.TimerLine;
 import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.admin.json.JsonLines;
 import io.ridgeline.cli.command.ClientCommand;
 import io.ridgeline.cli.output.Progress;
+import io.ridgeline.client.ClusterCalls;
 import io.ridgeline.client.EventIterator;
 import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
 import io.ridgeline.client.StreamPage;
+import io.ridgeline.input.InputEvent;
+import io.ridgeline.input.TimerLine;
 import io.ridgeline.spi.storage.Condition;
 import java.util.ArrayList;
 import java.util.List;
@@ -74,7 +75,7 @@ public final class ExportCommand extends ClientCommand {
     }
 
     private static List<JsonFields> unwrittenTombstones(RidgelineClient client) {
-        return client.unwrittenTombstones().stream()
+        return ClusterCalls.of(client).unwrittenTombstones().stream()
                 .map(each -> end(each.stream(), each.partitionKey(), -1, InputEvent.TOMBSTONE))
                 .toList();
     }

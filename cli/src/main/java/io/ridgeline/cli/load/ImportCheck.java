@@ -1,13 +1,14 @@
 package io.ridgeline.cli.load;
 
-import io.ridgeline.admin.input.EventHasher;
-import io.ridgeline.admin.input.InputEvent;
+import io.ridgeline.client.ClusterCalls;
 import io.ridgeline.client.EventData;
 import io.ridgeline.client.EventIterator;
 import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.RidgelineException;
 import io.ridgeline.client.Source;
+import io.ridgeline.input.EventHasher;
+import io.ridgeline.input.InputEvent;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.ArrayDeque;
@@ -131,7 +132,8 @@ public final class ImportCheck {
         for (InputEvent source : wanted) {
             while (lookups.size() < LOOKUPS_IN_FLIGHT && ahead.hasNext()) {
                 InputEvent later = ahead.next();
-                lookups.add(client.getAsync(later.event().id(), later.partitionKey()));
+                lookups.add(
+                        ClusterCalls.of(client).getAsync(later.event().id(), later.partitionKey()));
             }
             await(lookups.remove())
                     .ifPresent(stored -> copies.put(source, isEqual(source, stored)));

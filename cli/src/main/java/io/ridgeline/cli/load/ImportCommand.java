@@ -1,10 +1,5 @@
 package io.ridgeline.cli.load;
 
-import io.ridgeline.admin.input.CloudEventsSource;
-import io.ridgeline.admin.input.EventParser;
-import io.ridgeline.admin.input.EventSource;
-import io.ridgeline.admin.input.InputEvent;
-import io.ridgeline.admin.input.Timestamps;
 import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.cli.command.ClientCommand;
 import io.ridgeline.cli.command.ConsentOption;
@@ -20,6 +15,11 @@ import io.ridgeline.client.AccessDeniedException;
 import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
+import io.ridgeline.input.CloudEventsSource;
+import io.ridgeline.input.EventParser;
+import io.ridgeline.input.EventSource;
+import io.ridgeline.input.InputEvent;
+import io.ridgeline.input.Timestamps;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

@@ -1,16 +1,16 @@
 package io.ridgeline.cli.load;
 
-import io.ridgeline.admin.input.EventHasher;
-import io.ridgeline.admin.input.EventSource;
-import io.ridgeline.admin.input.InputEvent;
-import io.ridgeline.admin.input.InputException;
-import io.ridgeline.admin.input.RepeatedLineCounter;
 import io.ridgeline.api.forms.ReservedNames;
 import io.ridgeline.cli.output.CommandTally;
 import io.ridgeline.cli.output.UserError;
 import io.ridgeline.client.EventData;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.RidgelineException;
+import io.ridgeline.input.EventHasher;
+import io.ridgeline.input.EventSource;
+import io.ridgeline.input.InputEvent;
+import io.ridgeline.input.InputException;
+import io.ridgeline.input.RepeatedLineCounter;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

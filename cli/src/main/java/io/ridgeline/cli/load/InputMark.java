@@ -1,6 +1,6 @@
 package io.ridgeline.cli.load;
 
-import io.ridgeline.admin.input.EventHasher;
+import io.ridgeline.input.EventHasher;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.UUID;

@@ -1,8 +1,8 @@
 package io.ridgeline.cli.load;
 
-import io.ridgeline.admin.input.EventSource;
-import io.ridgeline.admin.input.InputEvent;
-import io.ridgeline.admin.input.InputException;
+import io.ridgeline.input.EventSource;
+import io.ridgeline.input.InputEvent;
+import io.ridgeline.input.InputException;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -1,10 +1,11 @@
 package io.ridgeline.cli.load;
 
-import io.ridgeline.admin.input.InputEvent;
+import io.ridgeline.admin.Admin;
 import io.ridgeline.client.Erase;
 import io.ridgeline.client.EventData;
 import io.ridgeline.client.EventKey;
 import io.ridgeline.client.RidgelineClient;
+import io.ridgeline.input.InputEvent;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -70,7 +71,7 @@ final class PlaceholderKeeper {
                 client.get(line.event().id(), line.partitionKey())
                         .filter(stored -> !stored.isSkipped())
                         .ifPresent(stored ->
-                                client.operations().skip(stored, "skipped before its import"));
+                                Admin.of(client).skip(stored, "skipped before its import"));
             }
         }
         toErase.clear();

@@ -1,13 +1,13 @@
 package io.ridgeline.cli.load;
 
-import io.ridgeline.admin.input.InputEvent;
-import io.ridgeline.admin.input.InputException;
-import io.ridgeline.admin.input.TimerLine;
 import io.ridgeline.client.Append;
 import io.ridgeline.client.AppendResult;
 import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.RidgelineException;
+import io.ridgeline.input.InputEvent;
+import io.ridgeline.input.InputException;
+import io.ridgeline.input.TimerLine;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;

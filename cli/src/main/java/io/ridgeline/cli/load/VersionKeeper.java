@@ -1,8 +1,5 @@
 package io.ridgeline.cli.load;
 
-import io.ridgeline.admin.input.InputEvent;
-import io.ridgeline.admin.input.InputException;
-import io.ridgeline.admin.input.RepeatedLineCounter;
 import io.ridgeline.api.forms.ReservedNames;
 import io.ridgeline.client.AccessDeniedException;
 import io.ridgeline.client.Append;
@@ -12,6 +9,9 @@ import io.ridgeline.client.InvalidRequestException;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.StreamRange;
 import io.ridgeline.client.VersionConflictException;
+import io.ridgeline.input.InputEvent;
+import io.ridgeline.input.InputException;
+import io.ridgeline.input.RepeatedLineCounter;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Comparator;

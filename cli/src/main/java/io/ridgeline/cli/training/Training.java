@@ -1,5 +1,6 @@
 package io.ridgeline.cli.training;
 
+import io.ridgeline.admin.Admin;
 import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.GroupMember;
 import io.ridgeline.client.RidgelineClient;
@@ -78,9 +79,9 @@ public final class Training {
     }
 
     private static void transferAll(RidgelineClient client, String node) {
-        for (int partition : client.partitions()) {
+        for (int partition : client.lineage().partitions()) {
             try {
-                client.operations().transfer(partition, node);
+                Admin.of(client).transfer(partition, node);
             } catch (RidgelineException e) {
                 // It is refused if that node coordinates already, or is too busy. The run is still
                 // of use.

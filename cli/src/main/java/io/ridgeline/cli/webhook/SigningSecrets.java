@@ -1,7 +1,7 @@
 package io.ridgeline.cli.webhook;
 
-import io.ridgeline.admin.SystemErrors;
 import io.ridgeline.cli.command.InputFiles;
+import io.ridgeline.input.SystemErrors;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;

@@ -1,53 +1,88 @@
-package io.ridgeline.client;
+package io.ridgeline.admin;
 
 import io.ridgeline.api.v1.AdminGrpc;
-import io.ridgeline.api.v1.ChangeQuorumRequest;
 import io.ridgeline.api.v1.ChangeReplicaRequest;
 import io.ridgeline.api.v1.FinishUpgradeRequest;
 import io.ridgeline.api.v1.FinishUpgradeResponse;
 import io.ridgeline.api.v1.GetLayoutRequest;
 import io.ridgeline.api.v1.GetStatusRequest;
 import io.ridgeline.api.v1.SkipEventRequest;
-import io.ridgeline.api.v1.SyncReplicaRequest;
 import io.ridgeline.api.v1.TransferPartitionRequest;
-import io.ridgeline.client.internal.ClusterMapRefresher;
-import io.ridgeline.client.internal.UnaryCalls;
+import io.ridgeline.client.ClusterCalls;
+import io.ridgeline.client.Position;
+import io.ridgeline.client.RecordedEvent;
+import io.ridgeline.client.RidgelineClient;
+import io.ridgeline.client.RidgelineException;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/// Commands for operators of a cluster. They need the role `operator` or `admin`.
+/// The operations on a cluster, which the `ridgeline` command and the console offer without code.
+/// Most need the role `operator` or `admin`. Thread-safe.
+///
+/// ```java
+/// try (RidgelineClient client = RidgelineClient.connect("localhost:8080")) {
+///     Admin admin = Admin.of(client);
+///     admin.changeLayout(LayoutChange.add("n4", "n5"));
+/// }
+/// ```
 ///
 /// A command blocks until it has taken effect, at most for the timeout of the client. If it fails
 /// with [ErrorCode#COMMAND_REFUSED], nothing was changed, and the message tells what to do first.
 /// After an [IndeterminateException], repeat it, which is always safe.
-public final class Operations {
-    private final RidgelineClient client;
-    private final UnaryCalls unaryCalls;
-    private final ClusterMapRefresher refresher;
+///
+/// The [operations][OperationResult] that have a dry run and a description, such as [QuorumChange],
+/// start from an [OperationContext].
+public final class Admin {
+    private final ClusterCalls calls;
 
-    Operations(RidgelineClient client, UnaryCalls unaryCalls, ClusterMapRefresher refresher) {
-        this.refresher = refresher;
-        this.client = client;
-        this.unaryCalls = unaryCalls;
+    private Admin(ClusterCalls calls) {
+        this.calls = calls;
+    }
+
+    /// {@return the operations on the cluster of a client} They use its connections, its login and
+    /// its timeout, and fail once it is closed. Does not block.
+    public static Admin of(RidgelineClient client) {
+        return new Admin(ClusterCalls.of(client));
+    }
+
+    /// {@return the state of the first node that answers, and of the cluster as it sees it} Needs
+    /// no role.
+    public NodeStatus status() {
+        return NodeStatus.of(calls.status());
+    }
+
+    /// {@return the calls that collect details, subscribers and audit records from all nodes}
+    public Monitoring monitoring() {
+        return new Monitoring(calls);
+    }
+
+    /// {@return the commands that manage the users of the cluster}
+    public Users users() {
+        return new Users(calls);
+    }
+
+    /// {@return the calls for backup and restore}
+    public Backups backups() {
+        return new Backups(calls);
     }
 
     /// {@return the nodes that should hold each partition, and the moves that are not complete}
     public LayoutStatus layout() {
         // Refreshes the routing, since the nodes that the client knows may be about to leave.
-        client.partitions();
+        calls.partitions();
 
         LayoutStatus layout =
                 LayoutStatus.of(
-                        RidgelineClient.await(
-                                unaryCalls.askAny(
+                        ClusterCalls.await(
+                                calls.askAny(
                                         AdminGrpc.getGetLayoutMethod(),
                                         GetLayoutRequest.getDefaultInstance())));
         layout.partitions().stream()
                 .filter(each -> !each.parents().isEmpty() && !each.planned())
-                .forEach(child -> refresher.notePartition(child.partition()));
+                .forEach(child -> calls.notePartition(child.partition()));
         return layout;
     }
 
@@ -69,8 +104,8 @@ public final class Operations {
 
     private LayoutPlan changeLayout(LayoutChange change, boolean dryRun) {
         return LayoutPlan.of(
-                RidgelineClient.await(
-                        unaryCalls.commandOrDryRun(
+                ClusterCalls.await(
+                        calls.commandOrDryRun(
                                 AdminGrpc.getChangeLayoutMethod(),
                                 change.request(dryRun),
                                 dryRun)));
@@ -82,15 +117,15 @@ public final class Operations {
     /// Asks all nodes, and waits up to two seconds for those that do not answer.
     public UpgradeStatus upgradeStatus() {
         // The first answer contains the addresses of all nodes.
-        NodeStatus first = client.status();
+        NodeStatus first = status();
         SortedMap<String, NodeStatus> reports = new TreeMap<>();
         reports.put(first.node(), first);
-        RidgelineClient.await(
-                        unaryCalls.askAll(
+        ClusterCalls.await(
+                        calls.askAll(
                                 AdminGrpc.getGetStatusMethod(),
                                 GetStatusRequest.getDefaultInstance()))
                 .forEach(status -> reports.put(status.getNode(), NodeStatus.of(status)));
-        return UpgradeStatus.of(List.copyOf(reports.values()), client.partitions());
+        return UpgradeStatus.of(List.copyOf(reports.values()), calls.partitions());
     }
 
     /// Makes another node the coordinator of a partition. Writes wait for a moment, but none fails.
@@ -112,8 +147,8 @@ public final class Operations {
     }
 
     private void transfer(int partition, String node, boolean force) {
-        RidgelineClient.await(
-                unaryCalls.command(
+        ClusterCalls.await(
+                calls.command(
                         AdminGrpc.getTransferPartitionMethod(),
                         TransferPartitionRequest.newBuilder()
                                 .setPartition(partition)
@@ -130,7 +165,7 @@ public final class Operations {
     /// @param dryRun whether to repair nothing
     /// @throws IllegalArgumentException if there is no such partition
     public PartitionReport verify(int partition, boolean dryRun) {
-        return new ClusterVerifier(client, unaryCalls).verify(partition, dryRun);
+        return new ClusterVerifier(calls).verify(partition, dryRun);
     }
 
     /// Verifies and repairs the replicas of all partitions, one partition after the other. Blocks
@@ -139,7 +174,7 @@ public final class Operations {
     /// @param dryRun whether to repair nothing
     /// @param reports receives the report of each partition as soon as it is done
     public void verifyAll(boolean dryRun, Consumer<PartitionReport> reports) {
-        ClusterVerifier verifier = new ClusterVerifier(client, unaryCalls);
+        ClusterVerifier verifier = new ClusterVerifier(calls);
         verifier.partitions()
                 .forEach(partition -> reports.accept(verifier.verify(partition, dryRun)));
     }
@@ -149,19 +184,19 @@ public final class Operations {
     /// Asks all nodes, and waits up to two seconds for those that do not answer.
     public ClusterHealth health() {
         // The answer contains the addresses of all nodes.
-        client.status();
+        status();
         return new ClusterHealth(
-                RidgelineClient.await(
-                        unaryCalls.askAll(
+                ClusterCalls.await(
+                        calls.askAll(
                                 AdminGrpc.getGetStatusMethod(),
                                 GetStatusRequest.getDefaultInstance())),
-                client.partitions());
+                calls.partitions());
     }
 
     /// {@return the last-resort commands for partitions that have lost their quorum} Asks all nodes
     /// for their state, and the commands act on that state.
     public QuorumRecovery recovery() {
-        return new QuorumRecovery(client, unaryCalls, health());
+        return new QuorumRecovery(calls, health());
     }
 
     /// Takes a replica out of service, brings it back, or starts to rebuild it; [#health] shows the
@@ -173,8 +208,8 @@ public final class Operations {
     /// @param action the change
     /// @param dryRun whether only to check that the change is possible
     public void changeReplica(int partition, String node, ReplicaAction action, boolean dryRun) {
-        RidgelineClient.await(
-                unaryCalls.commandOrDryRun(
+        ClusterCalls.await(
+                calls.commandOrDryRun(
                         AdminGrpc.getChangeReplicaMethod(),
                         ChangeReplicaRequest.newBuilder()
                                 .setPartition(partition)
@@ -183,44 +218,6 @@ public final class Operations {
                                 .setDryRun(dryRun)
                                 .build(),
                         dryRun));
-    }
-
-    /// Changes the quorums of a partition; [#health] shows them. They last until the number of its
-    /// replicas changes, or adaptive quorums change them. With N replicas, `write + takeover` must
-    /// exceed N, and `takeover` must exceed N / 2; other values are refused.
-    ///
-    /// @param partition the number of the partition
-    /// @param write the number of replicas that must have a write on disk before it is acknowledged
-    /// @param takeover the number of replicas that a node needs to become the coordinator
-    /// @param dryRun whether only to check that the change is possible
-    public void changeQuorum(int partition, int write, int takeover, boolean dryRun) {
-        RidgelineClient.await(
-                unaryCalls.commandOrDryRun(
-                        AdminGrpc.getChangeQuorumMethod(),
-                        ChangeQuorumRequest.newBuilder()
-                                .setPartition(partition)
-                                .setWrite(write)
-                                .setTakeover(takeover)
-                                .setDryRun(dryRun)
-                                .build(),
-                        dryRun));
-    }
-
-    /// Lets a replica catch up at once, without a rate limit; [#health] shows the progress.
-    ///
-    /// @param partition the number of its partition
-    /// @param node the name of its node
-    public void syncReplica(int partition, String node) {
-        // The answer contains the addresses of all nodes.
-        client.status();
-        RidgelineClient.await(
-                unaryCalls.commandAt(
-                        node,
-                        AdminGrpc.getSyncReplicaMethod(),
-                        SyncReplicaRequest.newBuilder()
-                                .setPartition(partition)
-                                .setNode(node)
-                                .build()));
     }
 
     /// Hides an event that consumers cannot process. This cannot be undone.
@@ -232,7 +229,7 @@ public final class Operations {
     /// @param event the event
     /// @param reason the reason, which is stored; at most 500 characters
     public void skip(RecordedEvent event, String reason) {
-        skip(event.partition(), new Position.Place(event.history(), event.sequence()), reason);
+        skip(event.partition(), ClusterCalls.placeOf(event), reason);
     }
 
     /// Hides the event at a place in a partition, because consumers cannot process it. This cannot
@@ -244,8 +241,8 @@ public final class Operations {
     ///   [ErrorCode#HISTORY_MISMATCH]
     /// @param reason the reason, which is stored; at most 500 characters
     public void skip(int partition, Position.Place place, String reason) {
-        RidgelineClient.await(
-                unaryCalls.commandOnEvent(
+        ClusterCalls.await(
+                calls.commandOnEvent(
                         AdminGrpc.getSkipEventMethod(),
                         SkipEventRequest.newBuilder()
                                 .setPartition(partition)
@@ -263,21 +260,25 @@ public final class Operations {
     ///   logs use the newest version
     public SortedMap<Integer, RidgelineException> finishUpgrade() {
         SortedMap<Integer, CompletableFuture<FinishUpgradeResponse>> answers = new TreeMap<>();
-        for (int partition : client.partitions()) {
+        for (int partition : calls.partitions()) {
             answers.put(
                     partition,
-                    unaryCalls.command(
+                    calls.command(
                             AdminGrpc.getFinishUpgradeMethod(),
                             FinishUpgradeRequest.newBuilder().setPartition(partition).build()));
         }
         SortedMap<Integer, RidgelineException> failures = new TreeMap<>();
         answers.forEach((partition, answer) -> {
             try {
-                RidgelineClient.await(answer);
+                ClusterCalls.await(answer);
             } catch (RidgelineException e) {
                 failures.put(partition, e);
             }
         });
         return failures;
+    }
+
+    ClusterCalls calls() {
+        return calls;
     }
 }

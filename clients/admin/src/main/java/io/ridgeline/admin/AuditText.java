@@ -81,7 +81,7 @@ public final class AuditText {
         for (Matcher token = TOKEN.matcher(request); token.find(); ) {
             String name = token.group("name");
             String opened = token.group("open");
-            Message inner = path.getLast();
+            Message inner = path.get(path.size() - 1);
             if (opened != null) {
                 path.add(
                         new Message(
@@ -101,7 +101,7 @@ public final class AuditText {
                                     "",
                                     inner.name().equals("start") ? "oldest event" : "yes"));
                 }
-                path.removeLast();
+                path.remove(path.size() - 1);
             }
             isEmptyMessage = opened != null;
         }
@@ -158,7 +158,7 @@ public final class AuditText {
             bytes =
                     TextFormat.unescapeBytes(
                             isCut ? escaped.replaceFirst("(\\\\[0-7]{1,3}){1,4}$", "") : escaped);
-        } catch (TextFormat.InvalidEscapeSequenceException _) {
+        } catch (TextFormat.InvalidEscapeSequenceException e) {
             return escaped;
         }
         ByteBuffer buffer = bytes.asReadOnlyByteBuffer();

@@ -1,4 +1,4 @@
-package io.ridgeline.client;
+package io.ridgeline.admin;
 
 import io.grpc.MethodDescriptor;
 import io.ridgeline.api.v1.AdminGrpc;
@@ -12,10 +12,8 @@ import io.ridgeline.api.v1.RecordBackupRequest;
 import io.ridgeline.api.v1.RestoreTransactionsRequest;
 import io.ridgeline.api.v1.StoredTransaction;
 import io.ridgeline.api.v1.TimeMarkPage;
-import io.ridgeline.client.internal.MemberCalls;
-import io.ridgeline.client.internal.NodeSelector;
-import io.ridgeline.client.internal.Nodes;
-import io.ridgeline.client.internal.UnaryCalls;
+import io.ridgeline.client.ClusterCalls;
+import io.ridgeline.client.RidgelineException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -23,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 
 /// Reads and restores the transactions of partitions, for `ridgeline backup` and `ridgeline
@@ -36,15 +33,10 @@ import java.util.function.BiConsumer;
 public final class Backups {
     private static final Duration MEMBER_TIMEOUT = Duration.ofSeconds(15);
 
-    private final UnaryCalls calls;
-    private final Nodes nodes;
+    private final ClusterCalls calls;
 
-    /// Remembers the node of each partition, so that pages are not redirected one by one.
-    private final Map<Integer, NodeSelector> selectors = new ConcurrentHashMap<>();
-
-    Backups(UnaryCalls calls, Nodes nodes) {
+    Backups(ClusterCalls calls) {
         this.calls = calls;
-        this.nodes = nodes;
     }
 
     /// {@return the end of a partition, which includes every event that was acknowledged before}
@@ -75,7 +67,7 @@ public final class Backups {
     }
 
     private BackupPoint point(GetBackupPointRequest.Builder request) {
-        return RidgelineClient.await(
+        return ClusterCalls.await(
                 calls.askAny(AdminGrpc.getGetBackupPointMethod(), request.build()));
     }
 
@@ -93,11 +85,11 @@ public final class Backups {
                         .setFromSequence(fromSequence)
                         .setLastSequence(lastSequence)
                         .build();
-        return RidgelineClient.await(
-                        calls.call(
+        return ClusterCalls.await(
+                        calls.askCoordinator(
+                                point.getPartition(),
                                 AdminGrpc.getReadTransactionsMethod(),
-                                request,
-                                selector(point.getPartition())))
+                                request))
                 .getTransactionsList();
     }
 
@@ -110,8 +102,7 @@ public final class Backups {
     public List<String> timeMarks(
             Map<String, Long> fromMillis, BiConsumer<String, TimeMarkPage> pages) {
         List<String> silent = new ArrayList<>();
-        MemberCalls members = new MemberCalls(calls);
-        new TreeMap<>(RidgelineClient.await(calls.memberAddresses()))
+        new TreeMap<>(ClusterCalls.await(calls.memberAddresses()))
                 .forEach((node, address) -> {
                     ListTimeMarksRequest.Builder request =
                             ListTimeMarksRequest.newBuilder()
@@ -119,8 +110,8 @@ public final class Backups {
                     try {
                         do {
                             TimeMarkPage page =
-                                    RidgelineClient.await(
-                                            members.ask(
+                                    ClusterCalls.await(
+                                            calls.askMember(
                                                     node,
                                                     address,
                                                     AdminGrpc.getListTimeMarksMethod(),
@@ -146,20 +137,19 @@ public final class Backups {
     public List<String> recordBackup(Instant time) {
         RecordBackupRequest request =
                 RecordBackupRequest.newBuilder().setTimeMillis(time.toEpochMilli()).build();
-        MemberCalls members = new MemberCalls(calls);
         Map<String, CompletableFuture<Boolean>> answers = new TreeMap<>();
-        RidgelineClient.await(calls.memberAddresses())
+        ClusterCalls.await(calls.memberAddresses())
                 .forEach((node, address) ->
                         answers.put(
                                 node,
-                                members.ask(
+                                calls.askMember(
                                                 node,
                                                 address,
                                                 AdminGrpc.getRecordBackupMethod(),
                                                 request,
                                                 MEMBER_TIMEOUT)
                                         .handle((response, failed) -> failed == null)));
-        answers.values().removeIf(answer -> !RidgelineClient.await(answer));
+        answers.values().removeIf(answer -> !ClusterCalls.await(answer));
         return List.copyOf(answers.keySet());
     }
 
@@ -170,11 +160,11 @@ public final class Backups {
     /// @return the sequence at which to continue
     public long beginRestore(BeginRestoreRequest request) {
         if (request.getDryRun()) {
-            return RidgelineClient.await(
-                            calls.call(
+            return ClusterCalls.await(
+                            calls.askCoordinator(
+                                    request.getPartition(),
                                     AdminGrpc.getBeginRestoreMethod(),
-                                    request,
-                                    selector(request.getPartition())))
+                                    request))
                     .getNextSequence();
         }
         return command(AdminGrpc.getBeginRestoreMethod(), request, request.getPartition())
@@ -197,10 +187,6 @@ public final class Backups {
     }
 
     private <Q, R> R command(MethodDescriptor<Q, R> method, Q request, int partition) {
-        return RidgelineClient.await(calls.command(method, request, selector(partition)));
-    }
-
-    private NodeSelector selector(int partition) {
-        return selectors.computeIfAbsent(partition, any -> NodeSelector.coordinator(nodes));
+        return ClusterCalls.await(calls.commandAtCoordinator(partition, method, request));
     }
 }

@@ -1,4 +1,4 @@
-package io.ridgeline.client;
+package io.ridgeline.admin;
 
 import io.ridgeline.api.forms.Release;
 import io.ridgeline.api.v1.Fork;
@@ -6,6 +6,7 @@ import io.ridgeline.api.v1.GetStatusResponse;
 import io.ridgeline.api.v1.LogStatus;
 import io.ridgeline.api.v1.PartitionStatus;
 import io.ridgeline.api.v1.ReplicaProgress;
+import io.ridgeline.client.Position;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;

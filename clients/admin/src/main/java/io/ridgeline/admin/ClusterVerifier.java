@@ -1,12 +1,13 @@
-package io.ridgeline.client;
+package io.ridgeline.admin;
 
 import io.ridgeline.api.v1.AdminGrpc;
 import io.ridgeline.api.v1.GetStatusRequest;
 import io.ridgeline.api.v1.GetStatusResponse;
 import io.ridgeline.api.v1.VerifyReplicaRequest;
 import io.ridgeline.api.v1.VerifyReplicaResponse;
-import io.ridgeline.client.internal.MemberCalls;
-import io.ridgeline.client.internal.UnaryCalls;
+import io.ridgeline.client.ClusterCalls;
+import io.ridgeline.client.ErrorCode;
+import io.ridgeline.client.RidgelineException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -21,7 +22,7 @@ final class ClusterVerifier {
     /// A call reads about 1 MiB, and may wait some seconds for a repair.
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(30);
 
-    private final MemberCalls members;
+    private final ClusterCalls calls;
     private final Map<String, String> addresses = new HashMap<>();
     private final SortedMap<Integer, SortedSet<String>> replicas =
             new TreeMap<>(Integer::compareUnsigned);
@@ -29,12 +30,12 @@ final class ClusterVerifier {
     /// The nodes that have timed out, which would otherwise delay every partition.
     private final Map<String, RidgelineException> silent = new HashMap<>();
 
-    ClusterVerifier(RidgelineClient client, UnaryCalls calls) {
-        this.members = new MemberCalls(calls);
-        client.partitions().forEach(partition -> replicas.put(partition, new TreeSet<>()));
+    ClusterVerifier(ClusterCalls calls) {
+        this.calls = calls;
+        calls.partitions().forEach(partition -> replicas.put(partition, new TreeSet<>()));
         // The first answer contains the addresses of all nodes.
-        learn(client.status());
-        RidgelineClient.await(
+        learn(NodeStatus.of(calls.status()));
+        ClusterCalls.await(
                         calls.askAll(
                                 AdminGrpc.getGetStatusMethod(),
                                 GetStatusRequest.getDefaultInstance()))
@@ -83,8 +84,8 @@ final class ClusterVerifier {
             throw timeout;
         }
         try {
-            return RidgelineClient.await(
-                    members.ask(
+            return ClusterCalls.await(
+                    calls.askMember(
                             node,
                             addresses.getOrDefault(node, ""),
                             AdminGrpc.getVerifyReplicaMethod(),

@@ -1,4 +1,4 @@
-package io.ridgeline.client;
+package io.ridgeline.admin;
 
 import io.ridgeline.api.v1.Layout;
 import io.ridgeline.api.v1.ReplicaMove;

@@ -2,10 +2,6 @@ package io.ridgeline.admin;
 
 import io.ridgeline.admin.json.ClientJson;
 import io.ridgeline.admin.json.JsonFields;
-import io.ridgeline.client.LayoutChange;
-import io.ridgeline.client.LayoutPlan;
-import io.ridgeline.client.LayoutStatus;
-import io.ridgeline.client.Operations;
 import io.ridgeline.client.RidgelineException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,9 +25,8 @@ public record LayoutUpdate(
     /// @param parents the partitions that a split or merge ends; otherwise empty
     public static LayoutUpdate run(
             OperationContext context, LayoutChange change, List<Integer> parents) {
-        Operations operations = context.operations();
-        LayoutPlan plan =
-                context.dryRun() ? operations.planLayout(change) : operations.changeLayout(change);
+        Admin admin = context.admin();
+        LayoutPlan plan = context.dryRun() ? admin.planLayout(change) : admin.changeLayout(change);
         return new LayoutUpdate(plan, parents, context.dryRun(), true, List.of());
     }
 
@@ -46,7 +41,7 @@ public record LayoutUpdate(
     /// Stores a balance, or plans it. If the layout is even already, it moves the coordinators to
     /// the nodes that the layout prefers.
     public static LayoutUpdate balance(OperationContext context, LayoutChange balance) {
-        long before = context.operations().layout().version();
+        long before = context.admin().layout().version();
         LayoutUpdate update = run(context, balance, List.of()).comparedTo(before);
         return update.isNew
                 ? update
@@ -68,7 +63,7 @@ public record LayoutUpdate(
                         .toList();
         List<Transfer> transfers = new ArrayList<>();
         for (LayoutStatus.Partition each : layout.partitions()) {
-            String preferred = each.nodes().isEmpty() ? "" : each.nodes().getFirst();
+            String preferred = each.nodes().isEmpty() ? "" : each.nodes().get(0);
             if (each.partition() != LayoutStatus.SYSTEM_PARTITION
                     && !layout.hasEnded(each)
                     && !each.coordinator().equals(preferred)
@@ -109,7 +104,7 @@ public record LayoutUpdate(
                                 moves.size(),
                                 moves.size() == 1 ? "replica" : "replicas",
                                 moves.stream().mapToLong(LayoutStatus.Move::bytes).sum() / 1e6,
-                                Math.ceilDiv(time.toMillis(), 1_000));
+                                time.plusMillis(999).toSeconds());
     }
 
     private List<Integer> children() {

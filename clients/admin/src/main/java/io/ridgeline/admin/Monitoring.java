@@ -1,4 +1,4 @@
-package io.ridgeline.client;
+package io.ridgeline.admin;
 
 import io.ridgeline.api.v1.AdminGrpc;
 import io.ridgeline.api.v1.AuditRecord;
@@ -15,8 +15,9 @@ import io.ridgeline.api.v1.LockedKey;
 import io.ridgeline.api.v1.NodeDetails;
 import io.ridgeline.api.v1.PeerDetails;
 import io.ridgeline.api.v1.Subscriber;
-import io.ridgeline.client.internal.MemberCalls;
-import io.ridgeline.client.internal.UnaryCalls;
+import io.ridgeline.client.ClusterCalls;
+import io.ridgeline.client.ErrorCode;
+import io.ridgeline.client.RidgelineException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -40,8 +41,7 @@ public final class Monitoring {
     private static final Duration SLOW_TIMEOUT = Duration.ofSeconds(15);
     private static final Duration RETRY_PAUSE = Duration.ofMillis(200);
 
-    private final UnaryCalls calls;
-    private final MemberCalls members;
+    private final ClusterCalls calls;
 
     /// The answers of all nodes to one request, and the failures of those that did not answer.
     ///
@@ -50,9 +50,8 @@ public final class Monitoring {
     /// @param failures the reason for each missing answer, by the name of the node
     public record Answers<T>(SortedMap<String, T> byNode, SortedMap<String, String> failures) {}
 
-    Monitoring(UnaryCalls calls) {
+    Monitoring(ClusterCalls calls) {
         this.calls = calls;
-        this.members = new MemberCalls(calls);
     }
 
     /// {@return the health, load and lag of each node} The findings include `WRONG_ADDRESS` for a
@@ -62,14 +61,14 @@ public final class Monitoring {
         Answers<NodeDetails> answers =
                 askAll(
                         (node, address) ->
-                                members.ask(
+                                calls.askMember(
                                         node,
                                         address,
                                         AdminGrpc.getGetNodeDetailsMethod(),
                                         GetNodeDetailsRequest.getDefaultInstance(),
                                         TIMEOUT),
                         (node, failure) -> {
-                            String other = failure.details().get(MemberCalls.ANSWERED_BY);
+                            String other = failure.details().get(ClusterCalls.ANSWERED_BY);
                             if (other != null) {
                                 wrongAddresses.add(wrongAddress(node, other));
                             }
@@ -110,7 +109,7 @@ public final class Monitoring {
     /// {@return the keys that open transactions have locked, by the node that coordinates them}
     public Answers<List<LockedKey>> locks() {
         return askAll((node, address) ->
-                members.ask(
+                calls.askMember(
                                 node,
                                 address,
                                 AdminGrpc.getListLocksMethod(),
@@ -126,7 +125,7 @@ public final class Monitoring {
 
     private CompletableFuture<List<Subscriber>> subscribers(
             String node, String address, long token, List<Subscriber> all) {
-        return members.ask(
+        return calls.askMember(
                         node,
                         address,
                         AdminGrpc.getListSubscribersMethod(),
@@ -145,7 +144,7 @@ public final class Monitoring {
     /// @param request selects the records; its limit applies to each node
     public Answers<List<AuditRecord>> auditRecords(ListAuditRecordsRequest request) {
         return askAll((node, address) ->
-                members.ask(
+                calls.askMember(
                                 node,
                                 address,
                                 AdminGrpc.getListAuditRecordsMethod(),
@@ -157,7 +156,7 @@ public final class Monitoring {
     /// {@return each node's diagnostics for a bug report, as a map from file name to content}
     public Answers<Map<String, String>> diagnostics() {
         return askAll((node, address) ->
-                members.ask(
+                calls.askMember(
                                 node,
                                 address,
                                 AdminGrpc.getGetDiagnosticsMethod(),
@@ -193,13 +192,13 @@ public final class Monitoring {
             BiFunction<String, String, CompletableFuture<T>> question,
             BiConsumer<String, RidgelineException> onFailure) {
         SortedMap<String, CompletableFuture<T>> asked = new TreeMap<>();
-        RidgelineClient.await(calls.memberAddresses())
+        ClusterCalls.await(calls.memberAddresses())
                 .forEach((node, address) -> asked.put(node, question.apply(node, address)));
         Answers<T> answers = new Answers<>(new TreeMap<>(), new TreeMap<>());
         List<RidgelineException> failures = new ArrayList<>();
         asked.forEach((node, answer) -> {
             try {
-                answers.byNode().put(node, RidgelineClient.await(answer));
+                answers.byNode().put(node, ClusterCalls.await(answer));
             } catch (RidgelineException e) {
                 onFailure.accept(node, e);
                 answers.failures().put(node, String.valueOf(e.getMessage()));

@@ -1,4 +1,4 @@
-package io.ridgeline.client;
+package io.ridgeline.admin;
 
 import io.ridgeline.api.v1.GetStatusResponse;
 import io.ridgeline.api.v1.MemberStatus;

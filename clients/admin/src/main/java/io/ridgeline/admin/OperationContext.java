@@ -1,11 +1,8 @@
 package io.ridgeline.admin;
 
-import io.ridgeline.client.ClusterHealth;
+import io.ridgeline.client.ClusterCalls;
 import io.ridgeline.client.Erasures;
 import io.ridgeline.client.Groups;
-import io.ridgeline.client.Monitoring;
-import io.ridgeline.client.Operations;
-import io.ridgeline.client.QuorumRecovery;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Timers;
 import java.util.List;
@@ -15,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// that takes seconds while a node is down. Not thread-safe.
 public final class OperationContext {
     private final RidgelineClient client;
+    private final Admin admin;
     private final boolean dryRun;
     private @Nullable ClusterHealth health;
     private @Nullable QuorumRecovery recovery;
@@ -24,20 +22,21 @@ public final class OperationContext {
     /// @param dryRun whether the operations change nothing
     public OperationContext(RidgelineClient client, boolean dryRun) {
         this.client = client;
+        this.admin = Admin.of(client);
         this.dryRun = dryRun;
     }
 
     /// {@return the partitions with events, without the system partition}
     public List<Integer> partitions() {
-        return List.copyOf(client.partitions());
+        return List.copyOf(calls().partitions());
     }
 
-    Operations operations() {
-        return client.operations();
+    Admin admin() {
+        return admin;
     }
 
-    Monitoring monitoring() {
-        return client.monitoring();
+    ClusterCalls calls() {
+        return admin.calls();
     }
 
     Erasures erasures() {
@@ -58,14 +57,14 @@ public final class OperationContext {
 
     ClusterHealth health() {
         if (health == null) {
-            health = operations().health();
+            health = admin.health();
         }
         return health;
     }
 
     QuorumRecovery recovery() {
         if (recovery == null) {
-            recovery = operations().recovery();
+            recovery = admin.recovery();
         }
         return recovery;
     }

@@ -1,6 +1,5 @@
 package io.ridgeline.admin;
 
-import io.ridgeline.client.LayoutStatus;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,9 +1,12 @@
-package io.ridgeline.client;
+package io.ridgeline.admin;
 
+import io.ridgeline.admin.PartitionReport.State;
 import io.ridgeline.api.v1.VerifyCursor;
 import io.ridgeline.api.v1.VerifyReplicaRequest;
 import io.ridgeline.api.v1.VerifyReplicaResponse;
-import io.ridgeline.client.PartitionReport.State;
+import io.ridgeline.client.AccessDeniedException;
+import io.ridgeline.client.ErrorCode;
+import io.ridgeline.client.RidgelineException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;

@@ -10,6 +10,8 @@ import io.ridgeline.client.PendingTimer;
 import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -73,15 +75,19 @@ public record ProcessInstance(
                         "process %s has had no input with the key '%s'; check the key, and 'ridgeline process show %1$s'"
                                 .formatted(process.name(), given));
             }
-        } catch (AccessDeniedException _) {
+        } catch (AccessDeniedException e) {
             // An operator needs no events to find and retry a failure.
         }
+        List<RecordedEvent> shown =
+                new ArrayList<>(
+                        last.stream().limit(EVENTS_MAX).filter(it -> !isRecord(it)).toList());
+        Collections.reverse(shown);
         return new ProcessInstance(
                 process,
                 key,
                 failures.isEmpty() ? state : State.PARKED,
                 state != State.UNKNOWN,
-                last.stream().limit(EVENTS_MAX).filter(it -> !isRecord(it)).toList().reversed(),
+                List.copyOf(shown),
                 last.size() > EVENTS_MAX,
                 client.timers().pending(stream).stream()
                         .sorted(Comparator.comparing(PendingTimer::dueAt))

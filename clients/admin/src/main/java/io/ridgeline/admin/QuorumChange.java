@@ -1,10 +1,15 @@
 package io.ridgeline.admin;
 
+import io.ridgeline.admin.ClusterHealth.Quorums;
 import io.ridgeline.admin.json.JsonFields;
-import io.ridgeline.client.ClusterHealth.Quorums;
+import io.ridgeline.api.v1.AdminGrpc;
+import io.ridgeline.api.v1.ChangeQuorumRequest;
+import io.ridgeline.client.ClusterCalls;
 import org.jspecify.annotations.Nullable;
 
-/// Changes the write quorum and the takeover quorum of a partition.
+/// Changes the write quorum and the takeover quorum of a partition. They last until the number of
+/// its replicas changes, or adaptive quorums change them. With N replicas, the two together must
+/// exceed N, and the takeover quorum must exceed N / 2; other values are refused.
 public record QuorumChange(int partition, Quorums before, Quorums after)
         implements OperationResult {
     /// {@return a change that the coordinator would accept, which has not run yet}
@@ -27,16 +32,31 @@ public record QuorumChange(int partition, Quorums before, Quorums after)
         int newWrite = write == null ? before.write() : write;
         int newTakeover =
                 takeover == null ? Math.max(replicas - newWrite, replicas / 2) + 1 : takeover;
-        context.operations().changeQuorum(partition, newWrite, newTakeover, true);
-        return new QuorumChange(partition, before, new Quorums(replicas, newWrite, newTakeover));
+        QuorumChange change =
+                new QuorumChange(partition, before, new Quorums(replicas, newWrite, newTakeover));
+        change.send(context, true);
+        return change;
     }
 
     /// Makes the change, unless this is a dry run.
     public QuorumChange run(OperationContext context) {
         if (!context.dryRun()) {
-            context.operations().changeQuorum(partition, after.write(), after.takeover(), false);
+            send(context, false);
         }
         return this;
+    }
+
+    private void send(OperationContext context, boolean dryRun) {
+        ChangeQuorumRequest request =
+                ChangeQuorumRequest.newBuilder()
+                        .setPartition(partition)
+                        .setWrite(after.write())
+                        .setTakeover(after.takeover())
+                        .setDryRun(dryRun)
+                        .build();
+        ClusterCalls.await(
+                context.calls()
+                        .commandOrDryRun(AdminGrpc.getChangeQuorumMethod(), request, dryRun));
     }
 
     /// {@return whether acknowledged events will be on fewer disks}

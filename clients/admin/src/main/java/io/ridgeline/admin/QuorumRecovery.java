@@ -1,4 +1,4 @@
-package io.ridgeline.client;
+package io.ridgeline.admin;
 
 import io.ridgeline.api.forms.Ids;
 import io.ridgeline.api.v1.AdminGrpc;
@@ -12,7 +12,10 @@ import io.ridgeline.api.v1.PartitionStatus;
 import io.ridgeline.api.v1.RecoverPartitionRequest;
 import io.ridgeline.api.v1.RecoverPartitionResponse;
 import io.ridgeline.api.v1.RejoinPartitionRequest;
-import io.ridgeline.client.internal.UnaryCalls;
+import io.ridgeline.client.ClusterCalls;
+import io.ridgeline.client.EventKey;
+import io.ridgeline.client.RecordedEvent;
+import io.ridgeline.client.RidgelineException;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -49,13 +52,11 @@ public final class QuorumRecovery {
                     .thenComparing(report -> report.getRole().equals("COORDINATING"))
                     .thenComparing(report -> report.getLog().getVoter());
 
-    private final RidgelineClient client;
-    private final UnaryCalls unaryCalls;
+    private final ClusterCalls calls;
     private final ClusterHealth health;
 
-    QuorumRecovery(RidgelineClient client, UnaryCalls unaryCalls, ClusterHealth health) {
-        this.client = client;
-        this.unaryCalls = unaryCalls;
+    QuorumRecovery(ClusterCalls calls, ClusterHealth health) {
+        this.calls = calls;
         this.health = health;
     }
 
@@ -171,7 +172,7 @@ public final class QuorumRecovery {
         for (RecoveryPlan.Step step : steps) {
             answers.put(
                     step.partition(),
-                    unaryCalls.commandAt(
+                    calls.commandAt(
                             step.node(),
                             AdminGrpc.getRecoverPartitionMethod(),
                             RecoverPartitionRequest.newBuilder()
@@ -185,7 +186,7 @@ public final class QuorumRecovery {
         SortedMap<Integer, String> failures = new TreeMap<>(Integer::compareUnsigned);
         answers.forEach((partition, answer) -> {
             try {
-                RidgelineClient.await(answer);
+                ClusterCalls.await(answer);
             } catch (RidgelineException e) {
                 failures.put(partition, e.getMessage());
             }
@@ -213,10 +214,10 @@ public final class QuorumRecovery {
             // The survivor may have kept an event, or its client may have repeated it.
             List<CompletableFuture<Optional<RecordedEvent>>> copies =
                     page.stream()
-                            .map(event -> client.getAsync(event.id(), event.partitionKey()))
+                            .map(event -> calls.getAsync(event.id(), event.partitionKey()))
                             .toList();
             for (int i = 0; i < page.size(); i++) {
-                if (RidgelineClient.await(copies.get(i)).isEmpty()) {
+                if (ClusterCalls.await(copies.get(i)).isEmpty()) {
                     sink.accept(page.get(i));
                     count++;
                 }
@@ -246,8 +247,8 @@ public final class QuorumRecovery {
                         .setFromSequence(lastSharedSequence(partition, node) + 1);
         do {
             ExportReplicaResponse page =
-                    RidgelineClient.await(
-                            unaryCalls.commandAt(
+                    ClusterCalls.await(
+                            calls.commandAt(
                                     node, AdminGrpc.getExportReplicaMethod(), request.build()));
             for (EventKeys.Key each : page.getErased().getKeysList()) {
                 events.add(new EventKey(each.getPartitionKey(), Ids.decode(each.getId())));
@@ -268,8 +269,8 @@ public final class QuorumRecovery {
 
     private List<RecordedEvent> page(int partition, String node, long fromSequence) {
         ExportReplicaResponse page =
-                RidgelineClient.await(
-                        unaryCalls.commandAt(
+                ClusterCalls.await(
+                        calls.commandAt(
                                 node,
                                 AdminGrpc.getExportReplicaMethod(),
                                 ExportReplicaRequest.newBuilder()
@@ -277,9 +278,7 @@ public final class QuorumRecovery {
                                         .setNode(node)
                                         .setFromSequence(fromSequence)
                                         .build()));
-        return page.getEventsList().stream()
-                .map(event -> new RecordedEvent(event.toByteArray(), 0, event.size()))
-                .toList();
+        return page.getEventsList().stream().map(ClusterCalls::decodeEvent).toList();
     }
 
     /// Deletes a fenced replica, so that its node copies the recovered partition. Store the result
@@ -288,8 +287,8 @@ public final class QuorumRecovery {
     /// @param partition the number of the partition
     /// @param node the node of the replica
     public void rejoin(int partition, String node) {
-        RidgelineClient.await(
-                unaryCalls.commandAt(
+        ClusterCalls.await(
+                calls.commandAt(
                         node,
                         AdminGrpc.getRejoinPartitionMethod(),
                         RejoinPartitionRequest.newBuilder()

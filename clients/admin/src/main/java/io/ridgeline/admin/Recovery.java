@@ -2,8 +2,6 @@ package io.ridgeline.admin;
 
 import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.client.ErrorCode;
-import io.ridgeline.client.QuorumRecovery;
-import io.ridgeline.client.RecoveryPlan;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.stream.Stream;

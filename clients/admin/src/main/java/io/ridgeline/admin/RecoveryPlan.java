@@ -1,4 +1,4 @@
-package io.ridgeline.client;
+package io.ridgeline.admin;
 
 import java.util.Collections;
 import java.util.List;

@@ -71,7 +71,7 @@ public record Rejoin(
 
     /// Deletes the replicas, unless they have the last copy of an event.
     public Rejoin runWithoutLoss(OperationContext context) {
-        long unique = export(context, _ -> {}).events;
+        long unique = export(context, event -> {}).events;
         if (unique > 0) {
             throw OperationException.refused(
                     "only this replica has %,d events; export them with 'ridgeline partition rejoin'"

@@ -1,4 +1,4 @@
-package io.ridgeline.client;
+package io.ridgeline.admin;
 
 /// A change of one replica by an operator.
 ///

@@ -1,9 +1,10 @@
 package io.ridgeline.admin;
 
 import io.ridgeline.admin.json.JsonFields;
-import io.ridgeline.client.ClusterHealth;
+import io.ridgeline.api.v1.AdminGrpc;
+import io.ridgeline.api.v1.SyncReplicaRequest;
+import io.ridgeline.client.ClusterCalls;
 import io.ridgeline.client.ErrorCode;
-import io.ridgeline.client.ReplicaAction;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -42,14 +43,19 @@ public record ReplicaChange(int partition, String node, State state, String effe
             return new ReplicaChange(
                     partition, node, State.UNCHANGED, "would copy %,d entries".formatted(missing));
         }
-        context.operations().syncReplica(partition, node);
+        ClusterCalls calls = context.calls();
+        // The answer contains the addresses of all nodes.
+        calls.status();
+        SyncReplicaRequest request =
+                SyncReplicaRequest.newBuilder().setPartition(partition).setNode(node).build();
+        ClusterCalls.await(calls.commandAt(node, AdminGrpc.getSyncReplicaMethod(), request));
         return new ReplicaChange(partition, node, State.SYNCING, "is catching up");
     }
 
     /// Drains a replica, or starts to return or rebuild it.
     public static ReplicaChange run(
             OperationContext context, int partition, String node, ReplicaAction action) {
-        context.operations().changeReplica(partition, node, action, context.dryRun());
+        context.admin().changeReplica(partition, node, action, context.dryRun());
         if (context.dryRun()) {
             String effect =
                     switch (action) {
@@ -79,7 +85,7 @@ public record ReplicaChange(int partition, String node, State state, String effe
         long respondedAt = System.nanoTime();
         while (System.nanoTime() - respondedAt < PATIENCE_NANOS) {
             Optional<ClusterHealth.Replica> replica =
-                    context.operations().health().replica(partition, node);
+                    context.admin().health().replica(partition, node);
             switch (replica.map(ReplicaState::of).orElse(ReplicaState.SILENT)) {
                 case INTACT -> {
                     return new ReplicaChange(partition, node, State.SYNCED, "is up to date");

@@ -1,6 +1,5 @@
 package io.ridgeline.admin;
 
-import io.ridgeline.client.ClusterHealth;
 import java.util.stream.Stream;
 
 /// The state of a replica as its coordinator sees it; see [ClusterHealth.Replica#degraded].

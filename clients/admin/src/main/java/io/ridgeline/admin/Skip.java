@@ -26,7 +26,7 @@ public record Skip(int partition, Position.Place place) implements OperationResu
     /// @param reason the reason, which is stored
     public Skip run(OperationContext context, String reason) {
         if (!context.dryRun()) {
-            context.operations().skip(partition, place, reason);
+            context.admin().skip(partition, place, reason);
         }
         return this;
     }

@@ -1,7 +1,6 @@
 package io.ridgeline.admin;
 
 import io.ridgeline.admin.json.JsonFields;
-import io.ridgeline.client.ClusterHealth;
 import java.util.List;
 import java.util.Locale;
 
@@ -30,9 +29,9 @@ public record Transfer(int partition, String node, boolean dryRun) implements Op
         if (context.dryRun()) {
             check(context, partition, node, force);
         } else if (force) {
-            context.operations().takeOver(partition, node);
+            context.admin().takeOver(partition, node);
         } else {
-            context.operations().transfer(partition, node);
+            context.admin().transfer(partition, node);
         }
         return new Transfer(partition, node, context.dryRun());
     }

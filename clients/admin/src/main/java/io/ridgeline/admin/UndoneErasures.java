@@ -59,7 +59,7 @@ public record UndoneErasures(List<EventKey> events, List<String> unread, boolean
                             .formatted(events.size(), failure.get().getMessage()));
         }
         rejoin.run();
-        failure = failure.flatMap(_ -> repeat(context));
+        failure = failure.flatMap(earlier -> repeat(context));
         if (failure.isPresent()) {
             throw new OperationException(
                     ErrorCode.INDETERMINATE,
@@ -70,7 +70,7 @@ public record UndoneErasures(List<EventKey> events, List<String> unread, boolean
 
     private Optional<RidgelineException> repeat(OperationContext context) {
         try {
-            var _ = context.erasures().erase(Erase.events(events).keepingSnapshots());
+            var unused = context.erasures().erase(Erase.events(events).keepingSnapshots());
             return Optional.empty();
         } catch (RidgelineException e) {
             return Optional.of(e);

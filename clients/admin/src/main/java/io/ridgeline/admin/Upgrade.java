@@ -3,7 +3,6 @@ package io.ridgeline.admin;
 import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.api.v1.NodeDetails;
 import io.ridgeline.client.RidgelineException;
-import io.ridgeline.client.UpgradeStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -27,11 +26,11 @@ public record Upgrade(
         implements OperationResult {
     /// {@return the upgrade, which has not run yet}
     public static Upgrade plan(OperationContext context) {
-        UpgradeStatus status = context.operations().upgradeStatus();
+        UpgradeStatus status = context.admin().upgradeStatus();
         SortedMap<String, Long> mismatches = new TreeMap<>();
         List<String> silent = new ArrayList<>();
         if (!status.isFinished()) {
-            var answers = context.monitoring().nodes();
+            var answers = context.admin().monitoring().nodes();
             silent.addAll(answers.failures().keySet());
             for (NodeDetails node : answers.byNode().values()) {
                 node.getSchemaMismatchesMap()
@@ -45,8 +44,7 @@ public record Upgrade(
     public Upgrade run(OperationContext context) {
         return context.dryRun() || before.isFinished()
                 ? this
-                : new Upgrade(
-                        before, mismatches, silentNodes, context.operations().finishUpgrade());
+                : new Upgrade(before, mismatches, silentNodes, context.admin().finishUpgrade());
     }
 
     @Override
@@ -89,7 +87,7 @@ public record Upgrade(
         }
         SortedMap<String, List<Integer>> byReason = new TreeMap<>();
         failures.forEach((partition, failure) ->
-                byReason.computeIfAbsent(failure.getMessage(), _ -> new ArrayList<>())
+                byReason.computeIfAbsent(failure.getMessage(), reason -> new ArrayList<>())
                         .add(partition));
         return byReason.entrySet().stream()
                 .map(each -> PartitionNumbers.format(each.getValue()) + ": " + each.getKey())

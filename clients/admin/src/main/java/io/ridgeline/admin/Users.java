@@ -1,4 +1,4 @@
-package io.ridgeline.client;
+package io.ridgeline.admin;
 
 import io.grpc.MethodDescriptor;
 import io.ridgeline.api.forms.Prefixes;
@@ -10,10 +10,7 @@ import io.ridgeline.api.v1.RotateTokenRequest;
 import io.ridgeline.api.v1.UserChange;
 import io.ridgeline.api.v1.UserInfo;
 import io.ridgeline.api.v1.UsersGrpc;
-import io.ridgeline.client.internal.Failure;
-import io.ridgeline.client.internal.NodeSelector;
-import io.ridgeline.client.internal.Nodes;
-import io.ridgeline.client.internal.UnaryCalls;
+import io.ridgeline.client.ClusterCalls;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -32,12 +29,10 @@ import java.util.List;
 public final class Users {
     private static final int TOKEN_BYTES = 32;
 
-    private final UnaryCalls calls;
-    private final Nodes nodes;
+    private final ClusterCalls calls;
 
-    Users(UnaryCalls calls, Nodes nodes) {
+    Users(ClusterCalls calls) {
         this.calls = calls;
-        this.nodes = nodes;
     }
 
     /// {@return a new login token with 256 random bits}
@@ -49,7 +44,7 @@ public final class Users {
 
     /// {@return the users, sorted by name}
     public List<UserInfo> list() {
-        return RidgelineClient.await(
+        return ClusterCalls.await(
                         calls.askAny(
                                 UsersGrpc.getListUsersMethod(),
                                 ListUsersRequest.getDefaultInstance()))
@@ -60,7 +55,7 @@ public final class Users {
     /// that are configured in the files of the nodes are left out.
     public List<AddUserRequest> definitions() {
         ListUsersResponse response =
-                RidgelineClient.await(
+                ClusterCalls.await(
                         calls.askAny(
                                 UsersGrpc.getListUsersMethod(),
                                 ListUsersRequest.newBuilder().setWithDefinitions(true).build()));
@@ -140,8 +135,6 @@ public final class Users {
     }
 
     private <Q> UserChange change(MethodDescriptor<Q, UserChange> method, Q request) {
-        return RidgelineException.await(
-                calls.command(method, request, NodeSelector.any(nodes)),
-                Failure.of(ErrorCode.CANCELLED, Outcome.UNKNOWN, "interrupted while waiting"));
+        return ClusterCalls.awaitCommand(calls.commandAtAny(method, request));
     }
 }

@@ -1,7 +1,6 @@
 package io.ridgeline.admin;
 
 import io.ridgeline.admin.json.JsonFields;
-import io.ridgeline.client.PartitionReport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -15,12 +14,12 @@ public record Verification(PartitionReport report) implements OperationResult {
     ///
     /// @throws IllegalArgumentException if there is no such partition
     public static Verification run(OperationContext context, int partition) {
-        return new Verification(context.operations().verify(partition, context.dryRun()));
+        return new Verification(context.admin().verify(partition, context.dryRun()));
     }
 
     /// Verifies all partitions, and passes each result on as soon as it is known.
     public static void runAll(OperationContext context, Consumer<Verification> results) {
-        context.operations()
+        context.admin()
                 .verifyAll(context.dryRun(), report -> results.accept(new Verification(report)));
     }
 

@@ -1,4 +1,4 @@
-package io.ridgeline.client;
+package io.ridgeline.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -6,6 +6,15 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import io.ridgeline.api.v1.Error;
 import io.ridgeline.api.v1.SkipEventRequest;
 import io.ridgeline.api.v1.TransferPartitionRequest;
+import io.ridgeline.client.ErrorCode;
+import io.ridgeline.client.EventIterator;
+import io.ridgeline.client.IndeterminateException;
+import io.ridgeline.client.Outcome;
+import io.ridgeline.client.RecordedEvent;
+import io.ridgeline.client.RefusedException;
+import io.ridgeline.client.RidgelineClient;
+import io.ridgeline.client.RidgelineException;
+import io.ridgeline.client.Source;
 import io.ridgeline.client.fake.FakeServer;
 import io.ridgeline.client.fake.InMemoryEventStore;
 import java.time.Duration;
@@ -18,7 +27,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /// Uses two servers with the same store. The client asks the first one first.
-class OperationsTest {
+class AdminTest {
     private static final Set<Integer> ALL = Set.of(0, 1, 2, 3);
 
     private final InMemoryEventStore store = new InMemoryEventStore();
@@ -52,10 +61,24 @@ class OperationsTest {
     }
 
     @Test
+    void theStatusDescribesTheNode() {
+        client.append("b").event("T", "100").event("T", "101").event("T", "102").send();
+
+        NodeStatus status = Admin.of(client).status();
+
+        assertThat(status.node()).isEqualTo("n1");
+        assertThat(status.partitions()).hasSize(InMemoryEventStore.PARTITIONS);
+        assertThat(status.partitions().get(InMemoryEventStore.partitionOf("b")).watermark())
+                .isEqualTo(2);
+        assertThat(status.members().get(0).clientAddress()).isEqualTo(first.address());
+        assertThat(status.members().get(0).protocol()).contains(new NodeStatus.Protocol(1, 2, 2));
+    }
+
+    @Test
     void aCommandGoesToTheCoordinator() {
         first.refuseCommands(partition -> coordinator(second));
-        client.operations().transfer(3, "n2");
-        client.operations().takeOver(3, "n2");
+        Admin.of(client).transfer(3, "n2");
+        Admin.of(client).takeOver(3, "n2");
         TransferPartitionRequest request =
                 TransferPartitionRequest.newBuilder().setPartition(3).setNode("n2").build();
         assertThat(second.commands())
@@ -70,7 +93,7 @@ class OperationsTest {
         second.refuseCommands(partition ->
                 refusals.getAndDecrement() > 0 ? coordinator(first) : Optional.empty());
         long started = System.nanoTime();
-        client.operations().transfer(3, "n2");
+        Admin.of(client).transfer(3, "n2");
         assertThat(Duration.ofNanos(System.nanoTime() - started))
                 .isGreaterThan(Duration.ofMillis(50));
     }
@@ -81,7 +104,7 @@ class OperationsTest {
                 partition -> error(io.ridgeline.api.v1.ErrorCode.COMMAND_REFUSED, Map.of()));
         RefusedException refused =
                 catchThrowableOfType(
-                        RefusedException.class, () -> client.operations().transfer(3, "n2"));
+                        RefusedException.class, () -> Admin.of(client).transfer(3, "n2"));
         assertThat(refused.code()).isEqualTo(ErrorCode.COMMAND_REFUSED);
         assertThat(refused.outcome()).isEqualTo(Outcome.NOTHING_HAPPENED);
         assertThat(first.commands()).hasSize(1);
@@ -102,8 +125,7 @@ class OperationsTest {
         try (RidgelineClient hasty = client(Duration.ofSeconds(3))) {
             IndeterminateException unknown =
                     catchThrowableOfType(
-                            IndeterminateException.class,
-                            () -> hasty.operations().transfer(3, "n2"));
+                            IndeterminateException.class, () -> Admin.of(hasty).transfer(3, "n2"));
             assertThat(unknown.outcome()).isEqualTo(Outcome.UNKNOWN);
         }
     }
@@ -123,7 +145,7 @@ class OperationsTest {
         RidgelineException refusal =
                 catchThrowableOfType(
                         RidgelineException.class,
-                        () -> client.operations().planLayout(LayoutChange.add("n4")));
+                        () -> Admin.of(client).planLayout(LayoutChange.add("n4")));
 
         assertThat(refusal.code()).isEqualTo(ErrorCode.COMMAND_REFUSED);
         assertThat(refusal.outcome()).isEqualTo(Outcome.NOTHING_HAPPENED);
@@ -136,7 +158,7 @@ class OperationsTest {
         try (RidgelineClient hasty = client(Duration.ofMillis(500))) {
             RefusedException refused =
                     catchThrowableOfType(
-                            RefusedException.class, () -> hasty.operations().transfer(3, "n2"));
+                            RefusedException.class, () -> Admin.of(hasty).transfer(3, "n2"));
             assertThat(refused.outcome()).isEqualTo(Outcome.NOTHING_HAPPENED);
         }
     }
@@ -149,7 +171,7 @@ class OperationsTest {
             event = events.next();
         }
         assertThat(event.isSkipped()).isFalse();
-        client.operations().skip(event, "no such customer");
+        Admin.of(client).skip(event, "no such customer");
         assertThat(first.commands())
                 .containsExactly(
                         SkipEventRequest.newBuilder()
@@ -175,17 +197,17 @@ class OperationsTest {
                 partition == 2
                         ? error(io.ridgeline.api.v1.ErrorCode.COMMAND_REFUSED, Map.of())
                         : Optional.empty());
-        UpgradeStatus before = client.operations().upgradeStatus();
+        UpgradeStatus before = Admin.of(client).upgradeStatus();
         assertThat(before.newestVersion()).isEqualTo(2);
         assertThat(before.isFinished()).isFalse();
         assertThat(before.logVersions()).isEqualTo(Map.of(0, 1, 1, 1, 2, 1, 3, 1));
 
-        assertThat(client.operations().finishUpgrade()).containsOnlyKeys(2);
-        assertThat(client.operations().upgradeStatus().logVersions())
+        assertThat(Admin.of(client).finishUpgrade()).containsOnlyKeys(2);
+        assertThat(Admin.of(client).upgradeStatus().logVersions())
                 .isEqualTo(Map.of(0, 2, 1, 2, 2, 1, 3, 2));
 
         first.refuseCommands(partition -> Optional.empty());
-        assertThat(client.operations().finishUpgrade()).isEmpty();
-        assertThat(client.operations().upgradeStatus().isFinished()).isTrue();
+        assertThat(Admin.of(client).finishUpgrade()).isEmpty();
+        assertThat(Admin.of(client).upgradeStatus().isFinished()).isTrue();
     }
 }

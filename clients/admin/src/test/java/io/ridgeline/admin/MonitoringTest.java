@@ -1,4 +1,4 @@
-package io.ridgeline.client;
+package io.ridgeline.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -10,6 +10,9 @@ import io.ridgeline.api.v1.GetNodeDetailsRequest;
 import io.ridgeline.api.v1.ListLocksRequest;
 import io.ridgeline.api.v1.ListLocksResponse;
 import io.ridgeline.api.v1.NodeDetails;
+import io.ridgeline.client.ErrorCode;
+import io.ridgeline.client.RidgelineClient;
+import io.ridgeline.client.RidgelineException;
 import io.ridgeline.client.fake.FakeServer;
 import io.ridgeline.client.fake.InMemoryEventStore;
 import java.time.Duration;
@@ -25,7 +28,7 @@ class MonitoringTest {
     void nodesThatAreAllTooSlowAreAskedAgain() {
         server.serve(new SlowAdmin(2));
         try (RidgelineClient client = connect(Duration.ofMinutes(1))) {
-            Monitoring.Answers<?> answers = client.monitoring().locks();
+            Monitoring.Answers<?> answers = Admin.of(client).monitoring().locks();
 
             assertThat(answers.byNode()).containsOnlyKeys("n1");
             assertThat(answers.failures()).isEmpty();
@@ -36,7 +39,7 @@ class MonitoringTest {
     void theTimeoutOfTheClientEndsTheAttempts() {
         server.serve(new SlowAdmin(Integer.MAX_VALUE));
         try (RidgelineClient client = connect(Duration.ofMillis(500))) {
-            assertThatThrownBy(client.monitoring()::locks)
+            assertThatThrownBy(Admin.of(client).monitoring()::locks)
                     .isInstanceOfSatisfying(
                             RidgelineException.class,
                             e -> assertThat(e.code()).isEqualTo(ErrorCode.TIMEOUT));

@@ -1,12 +1,12 @@
-package io.ridgeline.client;
+package io.ridgeline.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ridgeline.admin.PartitionReport.Replica;
+import io.ridgeline.admin.PartitionReport.State;
 import io.ridgeline.api.v1.VerifyCursor;
 import io.ridgeline.api.v1.VerifyReplicaRequest;
 import io.ridgeline.api.v1.VerifyReplicaResponse;
-import io.ridgeline.client.PartitionReport.Replica;
-import io.ridgeline.client.PartitionReport.State;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

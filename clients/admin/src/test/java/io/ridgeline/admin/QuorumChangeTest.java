@@ -2,7 +2,7 @@ package io.ridgeline.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ridgeline.client.ClusterHealth.Quorums;
+import io.ridgeline.admin.ClusterHealth.Quorums;
 import org.junit.jupiter.api.Test;
 
 class QuorumChangeTest {

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import static org.axonframework.eventsourcing.utils.EventStoreTestUtils.createEvent;
 
 import io.ridgeline.adapter.testing.TestCluster;
+import io.ridgeline.admin.Admin;
 import io.ridgeline.client.Erase;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
@@ -84,7 +85,7 @@ class Axon4EngineIT {
     void anAggregateContinuesAfterItsLastEventWasSkipped() {
         DomainEventMessage<String> poison = createEvent("a", 2);
         engine.appendEvents(createEvent("a", 0), createEvent("a", 1), poison);
-        client.operations()
+        Admin.of(client)
                 .skip(client.get(UUID.fromString(poison.getIdentifier())).orElseThrow(), "a test");
         RidgelineEventStorageEngine lenient = builder().allowErased().build();
         await().atMost(TestCluster.PATIENCE)

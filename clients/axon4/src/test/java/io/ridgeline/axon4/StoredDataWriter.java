@@ -1,6 +1,7 @@
 package io.ridgeline.axon4;
 
-import io.ridgeline.client.LayoutChange;
+import io.ridgeline.admin.Admin;
+import io.ridgeline.admin.LayoutChange;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
 import java.io.IOException;
@@ -15,7 +16,8 @@ import org.axonframework.serialization.Revision;
 import org.axonframework.serialization.Serializer;
 import org.axonframework.serialization.json.JacksonSerializer;
 
-/// The application that `integration-tests/compatibility/data/record` runs with the adapter of a release.
+/// The application that `integration-tests/compatibility/data/record` runs with the adapter of a
+/// release.
 final class StoredDataWriter {
     static final Serializer JSON = JacksonSerializer.defaultSerializer();
     static final Instant TIME = Instant.parse("2026-01-02T03:04:05.678Z");
@@ -35,7 +37,7 @@ final class StoredDataWriter {
             engine.storeSnapshot(snapshot(0));
             engine.storeSnapshot(snapshot(1));
             int parent = client.end(Source.key(CONTEXT)).partitions().firstKey();
-            client.operations().changeLayout(LayoutChange.split(parent));
+            Admin.of(client).changeLayout(LayoutChange.split(parent));
             // The subscription ends with the partition.
             client.subscribe(Source.partition(parent)).start(event -> {}).done().join();
             engine.appendEvents(event(2));

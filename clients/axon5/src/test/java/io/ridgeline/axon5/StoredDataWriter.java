@@ -1,6 +1,7 @@
 package io.ridgeline.axon5;
 
-import io.ridgeline.client.LayoutChange;
+import io.ridgeline.admin.Admin;
+import io.ridgeline.admin.LayoutChange;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
 import java.io.IOException;
@@ -19,7 +20,8 @@ import org.axonframework.messaging.eventhandling.conversion.DelegatingEventConve
 import org.axonframework.messaging.eventhandling.processing.streaming.token.TrackingToken;
 import org.axonframework.messaging.eventstreaming.Tag;
 
-/// The application that `integration-tests/compatibility/data/record` runs with the adapter of a release.
+/// The application that `integration-tests/compatibility/data/record` runs with the adapter of a
+/// release.
 final class StoredDataWriter {
     static final JacksonConverter JSON = new JacksonConverter();
     private static final String CONTEXT = "university";
@@ -34,7 +36,7 @@ final class StoredDataWriter {
             storeLatestToken(engine, Path.of(arguments[1], "axon5-before-split.token"));
             append(engine, AppendCondition.none(), 1);
             int parent = client.end(Source.key(CONTEXT)).partitions().firstKey();
-            client.operations().changeLayout(LayoutChange.split(parent));
+            Admin.of(client).changeLayout(LayoutChange.split(parent));
             // The subscription ends with the partition.
             client.subscribe(Source.partition(parent)).start(event -> {}).done().join();
             append(engine, AppendCondition.none(), 2);

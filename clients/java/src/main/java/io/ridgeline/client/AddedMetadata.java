@@ -1,6 +1,7 @@
 package io.ridgeline.client;
 
 import io.ridgeline.api.forms.ReservedNames;
+import io.ridgeline.client.internal.Traces;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
@@ -50,8 +51,8 @@ record AddedMetadata(
     static boolean isFieldName(String name) {
         return !name.isBlank()
                 && !name.startsWith(ReservedNames.PREFIX)
-                && !name.equals(Correlation.TRACEPARENT)
-                && !name.equals(Correlation.TRACESTATE);
+                && !name.equals(Traces.TRACEPARENT)
+                && !name.equals(Traces.TRACESTATE);
     }
 
     /// {@return these members, and those of another set that these lack}
@@ -75,16 +76,10 @@ record AddedMetadata(
         return new AddedMetadata(trace, members, fields, propagated, isRequired);
     }
 
-    /// {@return an event with these members} They replace the fields that the client has added
-    /// before, but not the cause, the trace, or the event's own metadata.
-    EventData addTo(EventData event) {
-        if (equals(NONE)) {
-            return event;
-        }
-        AddedMetadata before = event.addedMetadata();
-        return event.withAddedMetadata(
-                new AddedMetadata(before.trace, before.cause, fields, propagated, isRequired)
-                        .orElse(before)
-                        .orElse(this));
+    /// {@return these members, added to earlier ones} The earlier cause and trace stay.
+    AddedMetadata over(AddedMetadata before) {
+        return new AddedMetadata(before.trace, before.cause, fields, propagated, isRequired)
+                .orElse(before)
+                .orElse(this);
     }
 }

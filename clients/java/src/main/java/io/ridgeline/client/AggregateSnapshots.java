@@ -3,6 +3,7 @@ package io.ridgeline.client;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.ridgeline.api.forms.ReservedNames;
+import io.ridgeline.client.internal.Loggers;
 import io.ridgeline.client.internal.MetadataFields;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -15,13 +16,13 @@ import java.util.concurrent.ConcurrentHashMap;
 /// A snapshot is a stored entry of the [AggregateCache], and is checked like one. Failures are only
 /// logged, since the events can always be read instead. Thread-safe.
 final class AggregateSnapshots<S> {
-    private static final System.Logger LOG = System.getLogger(Aggregates.class.getName());
+    private static final System.Logger LOG = Loggers.AGGREGATES;
 
     /// Marks the snapshot of a stream with placeholders. Release 0.5.0 leaves them out without a
     /// check, and does not write this field.
     private static final String CHECKED = "placeholdersChecked";
 
-    private final RidgelineClient client;
+    private final EventCalls client;
     private final SnapshotFormat<S> format;
     private final int intervalEvents;
 
@@ -31,7 +32,7 @@ final class AggregateSnapshots<S> {
     /// Whether the user may not write. Each further attempt would be logged by a node.
     private volatile boolean isDenied;
 
-    AggregateSnapshots(RidgelineClient client, SnapshotFormat<S> format, int intervalEvents) {
+    AggregateSnapshots(EventCalls client, SnapshotFormat<S> format, int intervalEvents) {
         this.client = client;
         this.format = format;
         this.intervalEvents = intervalEvents;
@@ -117,7 +118,8 @@ final class AggregateSnapshots<S> {
             kind = known.code().name();
         }
         if (warnings.computeIfAbsent(
-                        action + kind, unused -> new Cooldown(client, Duration.ofMinutes(1)))
+                        action + kind,
+                        unused -> new Cooldown(client.connection()::now, Duration.ofMinutes(1)))
                 .tryStart()) {
             LOG.log(
                     System.Logger.Level.WARNING,

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// continued only while the stream still has its last event, and the same [Revision]. Thread-safe,
 /// with one thread at a time for each stream. Its methods block.
 final class AggregateStates<S> {
-    private final RidgelineClient client;
+    private final EventCalls client;
     private final S initial;
     private final BiFunction<S, RecordedEvent, S> evolve;
     private final MissingEvents<S> missing;
@@ -24,7 +24,7 @@ final class AggregateStates<S> {
     private final @Nullable AggregateSnapshots<S> snapshots;
 
     AggregateStates(
-            RidgelineClient client,
+            EventCalls client,
             S initial,
             BiFunction<S, RecordedEvent, S> evolve,
             MissingEvents<S> missing,
@@ -34,7 +34,7 @@ final class AggregateStates<S> {
         this.initial = initial;
         this.evolve = evolve;
         this.missing = missing;
-        this.cache = new AggregateCache<>(cacheSize, client::restarts);
+        this.cache = new AggregateCache<>(cacheSize, client.connection()::restarts);
         this.snapshots = snapshots;
     }
 
@@ -85,7 +85,7 @@ final class AggregateStates<S> {
     /// {@return the state after all acknowledged events} Takes one round trip if that is the known
     /// state.
     KnownAggregate<S> latest(Source.OneStream source, KnownAggregate<S> known) {
-        return readUpTo(RidgelineClient.await(client.bounds(source)), source, known);
+        return readUpTo(RidgelineException.await(client.bounds().ask(source)), source, known);
     }
 
     KnownAggregate<S> reloadAfterErasure(Source.OneStream source, long notices) {
@@ -119,7 +119,7 @@ final class AggregateStates<S> {
     }
 
     private boolean isConfirmed(KnownAggregate<S> known) {
-        return known.interruptions() == client.interruptions();
+        return known.interruptions() == client.connection().interruptions();
     }
 
     private KnownAggregate<S> emptyAt(Revision revision) {
@@ -129,14 +129,14 @@ final class AggregateStates<S> {
                 null,
                 Set.of(),
                 false,
-                client.interruptions());
+                client.connection().interruptions());
     }
 
     /// Asks for the bounds while it reads, since only they reveal that the last events are missing.
     private KnownAggregate<S> loadWhole(Source.OneStream source) {
-        CompletableFuture<GetBoundsResponse> asked = client.bounds(source);
+        CompletableFuture<GetBoundsResponse> asked = client.bounds().ask(source);
         KnownAggregate<S> read = read(source, emptyAt(Revision.NONE), true, -1);
-        GetBoundsResponse bounds = RidgelineClient.await(asked);
+        GetBoundsResponse bounds = RidgelineException.await(asked);
         // The read may be older than an erasure or a skip that the bounds count.
         boolean isCurrent =
                 read.version() >= bounds.getNextVersion() - 1
@@ -147,9 +147,9 @@ final class AggregateStates<S> {
     /// {@return the latest state, starting from the stream's snapshot if that is still valid}
     private KnownAggregate<S> loadFromSnapshot(
             Source.OneStream source, AggregateSnapshots<S> stored) {
-        CompletableFuture<GetBoundsResponse> asked = client.bounds(source);
+        CompletableFuture<GetBoundsResponse> asked = client.bounds().ask(source);
         KnownAggregate<S> known = stored.find(source).orElseGet(() -> emptyAt(Revision.NONE));
-        GetBoundsResponse bounds = RidgelineClient.await(asked);
+        GetBoundsResponse bounds = RidgelineException.await(asked);
         // The snapshot can be newer than the bounds, which were asked for at the same time.
         KnownAggregate<S> latest =
                 known.version() < bounds.getNextVersion()
@@ -181,7 +181,7 @@ final class AggregateStates<S> {
             KnownAggregate<S> known,
             boolean linearizable,
             long lastVersion) {
-        int interruptions = client.interruptions();
+        int interruptions = client.connection().interruptions();
         StreamHistory history =
                 missing.restrict(new StreamHistory(client, source))
                         .unchecked(linearizable)

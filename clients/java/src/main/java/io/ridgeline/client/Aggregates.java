@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param <S> the type of the state, which must be immutable
 public final class Aggregates<S> {
-    private final RidgelineClient client;
+    private final EventCalls client;
     private final BiFunction<S, RecordedEvent, S> evolve;
     private final ConflictRetries retries;
     private final UnaryOperator<String> keyOfStream;
@@ -104,7 +104,7 @@ public final class Aggregates<S> {
         Source.OneStream source = sourceOf(stream, partitionKey);
         try (TurnLocks<Source>.Ticket turn = turns.join(List.of(source))) {
             // A transaction holds other turns, so waiting could deadlock.
-            if (!TransactionRun.isRunning()) {
+            if (!TransactionScope.isRunning()) {
                 turn.await();
             }
             return states.load(source).aggregate();
@@ -294,7 +294,10 @@ public final class Aggregates<S> {
 
     private CommandResult<S> repeatOf(List<RecordedEvent> stored, KnownAggregate<S> latest) {
         return new CommandResult<>(
-                latest.aggregate(), stored, AppendResult.ofRepeat(client, stored), true);
+                latest.aggregate(),
+                stored,
+                AppendResult.ofRepeat(client.connection(), stored),
+                true);
     }
 
     private CommandResult<S> resultOf(
@@ -323,7 +326,7 @@ public final class Aggregates<S> {
                 new Aggregate<>(state, result.lastVersion()), recorded, Optional.of(result), false);
     }
 
-    RidgelineClient client() {
+    EventCalls client() {
         return client;
     }
 
@@ -347,7 +350,7 @@ public final class Aggregates<S> {
     ///
     /// @param <S> the type of the state
     public static final class Builder<S> {
-        private final RidgelineClient client;
+        private final EventCalls client;
         private final S initial;
         private final BiFunction<S, RecordedEvent, S> evolve;
         private UnaryOperator<String> keyOfStream = stream -> "";
@@ -358,7 +361,7 @@ public final class Aggregates<S> {
         private int snapshotEvents = 100;
         private MissingEvents<S> missing = MissingEvents.none();
 
-        Builder(RidgelineClient client, S initial, BiFunction<S, RecordedEvent, S> evolve) {
+        Builder(EventCalls client, S initial, BiFunction<S, RecordedEvent, S> evolve) {
             this.client = client;
             this.initial = initial;
             this.evolve = evolve;

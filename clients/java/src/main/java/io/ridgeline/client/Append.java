@@ -9,18 +9,18 @@ import io.ridgeline.api.v1.AppendRequest;
 import io.ridgeline.api.v1.AppendStreamRequest;
 import io.ridgeline.api.v1.QueryCondition;
 import io.ridgeline.api.v1.StreamCondition;
+import io.ridgeline.client.internal.ClusterConnection;
 import io.ridgeline.client.internal.EncodedAppend;
 import io.ridgeline.client.internal.Failure;
 import io.ridgeline.client.internal.FailureException;
 import io.ridgeline.client.internal.MetadataFields;
 import io.ridgeline.client.internal.OrdinalLayout;
-import io.ridgeline.client.internal.PositionCodec;
+import io.ridgeline.client.internal.PendingAppend;
 import io.ridgeline.client.internal.Slots;
 import io.ridgeline.client.internal.Traces;
 import io.ridgeline.client.internal.Utf8;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 /// A transaction to append: either all of its events and timers take effect, or none.
 ///
 /// ```java
-/// client.append("orders-42").expect(Expect.version(3)).event("OrderPaid", json).send();
+/// connection.append("orders-42").expect(Expect.version(3)).event("OrderPaid", json).send();
 /// ```
 ///
 /// It is safe to send the same object again: the event ids stay the same, so it takes effect once.
@@ -48,7 +48,7 @@ public final class Append {
                     Outcome.UNKNOWN,
                     "interrupted while waiting for the answer");
 
-    private final RidgelineClient client;
+    private final ClusterConnection connection;
     private final List<EventData> events = new ArrayList<>(1);
     private final List<byte[]> streamOfEvent = new ArrayList<>(1);
     private final Map<String, Expect> conditions = new LinkedHashMap<>(2);
@@ -59,7 +59,6 @@ public final class Append {
     private String stream;
     private byte[] streamBytes;
     private boolean severalStreams;
-    private String streamOfLastEvent = "";
     private @Nullable String partitionKey;
     private boolean isKeyGiven;
     private @Nullable Duration timeout;
@@ -79,8 +78,8 @@ public final class Append {
     private record StreamTimer(
             String stream, TimerChange change, UUID spareId, AddedMetadata metadata) {}
 
-    Append(RidgelineClient client, String stream) {
-        this.client = client;
+    Append(ClusterConnection connection, String stream) {
+        this.connection = connection;
         this.stream = stream;
         this.streamBytes = Utf8.encode(stream);
         this.firstStream = stream;
@@ -130,7 +129,7 @@ public final class Append {
     /// @param after [QueryResult#position] of the same key; [Position#START] for all of its events
     /// @throws IllegalArgumentException if the position covers several partitions
     public Append expectNone(Query query, Position after) {
-        var position = PositionCodec.encode(after);
+        var position = after.toMessage();
         if (position.getPartitionsCount() > 1) {
             throw new IllegalArgumentException(
                     "the position covers several partitions; use that of a read of the partition key");
@@ -175,16 +174,16 @@ public final class Append {
     /// @param event the event
     public Append event(EventData event) {
         // A snapshot is no effect of the event that its thread happens to handle.
-        boolean isEffect = client.correlates() && !event.type().equals(ReservedNames.SNAPSHOT_TYPE);
+        boolean isEffect =
+                connection.correlates() && !event.type().equals(ReservedNames.SNAPSHOT_TYPE);
         EventData added = isEffect ? Correlation.addTo(event) : event;
         if (traceparent.isEmpty()) {
-            traceparent = added.trace(Correlation.TRACEPARENT);
-            tracestateOfEvent = added.trace(Correlation.TRACESTATE);
+            traceparent = added.trace(Traces.TRACEPARENT);
+            tracestateOfEvent = added.trace(Traces.TRACESTATE);
         }
         events.add(added);
         streamOfEvent.add(streamBytes);
         severalStreams |= !stream.equals(firstStream);
-        streamOfLastEvent = stream;
         return this;
     }
 
@@ -214,7 +213,7 @@ public final class Append {
     ///
     /// @param change at most one for each timer
     public Append timer(TimerChange change) {
-        return timer(change, client.correlates() ? Correlation.current() : AddedMetadata.NONE);
+        return timer(change, connection.correlates() ? Correlation.current() : AddedMetadata.NONE);
     }
 
     /// Adds a timer with the metadata of its command.
@@ -276,9 +275,9 @@ public final class Append {
     /// @throws IllegalStateException if there are no events or timers, if several streams have no
     ///   partition key, or in a callback on the client's own thread, which must not block
     public AppendResult send() {
-        SentAppend sent = new SentAppend(this, encode(client.timeout()), client.timeout());
+        Sent sent = new Sent(this, encode(connection.timeout()), connection.timeout());
         try {
-            client.appends().put(sent);
+            connection.appends().put(sent);
         } catch (FailureException e) {
             sent.onFailed(e.failure());
             throw RidgelineException.of(e.failure());
@@ -298,18 +297,14 @@ public final class Append {
     /// @throws IllegalStateException if there are no events or timers, or if several streams have
     ///   no partition key
     public CompletableFuture<AppendResult> sendAsync() {
-        SentAppend sent = new SentAppend(this, encode(client.timeout()), client.timeout());
-        client.appends().offer(sent);
+        Sent sent = new Sent(this, encode(connection.timeout()), connection.timeout());
+        connection.appends().offer(sent);
         return sent;
     }
 
     /// {@return the ids of the events, in their order}
     public List<UUID> eventIds() {
         return events.stream().map(EventData::id).toList();
-    }
-
-    String streamOfLastEvent() {
-        return streamOfLastEvent;
     }
 
     /// {@return the events, in their order}
@@ -323,11 +318,6 @@ public final class Append {
         return partitionKey == null ? firstStream : partitionKey;
     }
 
-    /// {@return the stream of the event at a place}
-    String streamOf(int place) {
-        return new String(streamOfEvent.get(place), StandardCharsets.UTF_8);
-    }
-
     boolean hasContent() {
         return !events.isEmpty() || !conditions.isEmpty() || !queries.isEmpty();
     }
@@ -336,13 +326,13 @@ public final class Append {
         return events.isEmpty() && !timers.isEmpty();
     }
 
-    RidgelineClient client() {
-        return client;
+    ClusterConnection connection() {
+        return connection;
     }
 
     /// Tells the client's observers the result.
     void report(long sentNanos, @Nullable ErrorCode failure) {
-        client.observers().onAppend(events.size(), System.nanoTime() - sentNanos, failure);
+        connection.observers().onAppend(events.size(), System.nanoTime() - sentNanos, failure);
     }
 
     int slot() {
@@ -400,13 +390,14 @@ public final class Append {
     /// {@return the transaction as a part of one over several keys, which may have only conditions}
     AppendRequest toPart() {
         if (events.isEmpty() && timers.isEmpty()) {
-            return withoutEvents(client.timeout()).toBuilder()
+            return withoutEvents(connection.timeout()).toBuilder()
                     .setPartitionKey(partitionKey())
                     .setIsDefaultKey(!isKeyGiven)
                     .build();
         }
         try {
-            return AppendStreamRequest.parseFrom(encode(client.timeout()).bytes()).getAppends(0);
+            return AppendStreamRequest.parseFrom(encode(connection.timeout()).bytes())
+                    .getAppends(0);
         } catch (InvalidProtocolBufferException e) {
             throw new IllegalStateException("an append is not encoded correctly", e);
         }
@@ -417,7 +408,7 @@ public final class Append {
         AppendRequest.Builder request =
                 AppendRequest.newBuilder()
                         .setTimeoutMillis(timeoutMillis)
-                        .setAfterOrdinal(Math.max(afterOrdinal, client.highestOrdinal()))
+                        .setAfterOrdinal(Math.max(afterOrdinal, connection.highestOrdinal()))
                         .setTraceparent(traceparent)
                         .setTracestate(
                                 Traces.shortened(
@@ -457,7 +448,7 @@ public final class Append {
             change = needsId ? change.withId(timer.spareId) : change;
             request.addTimers(withFields(change, timer).toMessage(timer.stream));
         }
-        if (events.isEmpty() && traceparent.isEmpty() && client.correlates()) {
+        if (events.isEmpty() && traceparent.isEmpty() && connection.correlates()) {
             request.setTraceparent(Traces.current());
         }
     }
@@ -502,5 +493,50 @@ public final class Append {
             condition.setStreamExists(StreamCondition.StreamExists.getDefaultInstance());
         }
         return condition.build();
+    }
+
+    /// @param message contains an `AppendResponse` at the given place
+    AppendResult resultOf(byte[] message, int offset, int length) {
+        SentEvents sent = new SentEvents(events, streamOfEvent, partitionKey());
+        return new AppendResult(connection, sent, message, offset, length);
+    }
+
+    /// An [Append] on its way. Completes with the result or the exception for the user.
+    static class Sent extends PendingAppend<AppendResult> {
+        private final Append append;
+        private final long sentNanos = System.nanoTime();
+
+        Sent(Append append, EncodedAppend encoded, Duration defaultTimeout) {
+            super(
+                    encoded,
+                    append.slot(),
+                    System.nanoTime() + append.timeoutOr(defaultTimeout).toNanos());
+            this.append = append;
+        }
+
+        @Override
+        protected final void onAppended(byte[] message, int offset, int length) {
+            append.report(sentNanos, null);
+            onResult(append.resultOf(message, offset, length));
+        }
+
+        void onResult(AppendResult result) {
+            complete(result);
+        }
+
+        @Override
+        protected final void onFailed(Failure failure) {
+            append.report(sentNanos, failure.code());
+            onError(failure);
+        }
+
+        void onError(Failure failure) {
+            completeExceptionally(RidgelineException.of(failure));
+        }
+
+        @Override
+        protected final boolean isLastingConflict(String stream, long currentVersion) {
+            return append.isLastingConflict(stream, currentVersion);
+        }
     }
 }

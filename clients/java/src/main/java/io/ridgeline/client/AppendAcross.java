@@ -7,7 +7,6 @@ import io.ridgeline.api.v1.EventStoreGrpc;
 import io.ridgeline.client.internal.FeedFactory;
 import io.ridgeline.client.internal.NodeSelector;
 import io.ridgeline.client.internal.OrdinalLayout;
-import io.ridgeline.client.internal.PositionCodec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -97,7 +96,7 @@ public final class AppendAcross {
                         requestAfterCauses(),
                         NodeSelector.forWrite(
                                 feeds.nodes(),
-                                feeds.refresher(),
+                                feeds.refresher()::refreshIfDue,
                                 parts.isEmpty() ? "" : parts.get(0).partitionKey()))
                 .handle((response, failed) -> {
                     if (failed == null) {
@@ -134,9 +133,9 @@ public final class AppendAcross {
         for (int i = 0; i < response.getPartsCount(); i++) {
             byte[] part = response.getParts(i).toByteArray();
             if (part.length > 0) {
-                results.add(new AppendResult(parts.get(i), part, 0, part.length));
+                results.add(parts.get(i).resultOf(part, 0, part.length));
             }
         }
-        return new Result(results, PositionCodec.decode(response.getPosition()));
+        return new Result(results, Position.of(response.getPosition()));
     }
 }

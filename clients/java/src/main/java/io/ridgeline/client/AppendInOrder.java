@@ -31,7 +31,7 @@ final class AppendInOrder {
                                             request.build(),
                                             NodeSelector.forWrite(
                                                     feeds.nodes(),
-                                                    feeds.refresher(),
+                                                    feeds.refresher()::refreshIfDue,
                                                     first.partitionKey())),
                             Append.INTERRUPTED);
         } catch (RidgelineException e) {
@@ -49,7 +49,7 @@ final class AppendInOrder {
             }
             append.report(sentNanos, null);
             byte[] message = each.toByteArray();
-            results.add(new AppendResult(append, message, 0, message.length));
+            results.add(append.resultOf(message, 0, message.length));
         }
         return List.copyOf(results);
     }

@@ -5,8 +5,11 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.ridgeline.api.forms.Micros;
 import io.ridgeline.api.v1.AppendResponse;
 import io.ridgeline.api.v1.PartitionPosition;
+import io.ridgeline.client.internal.ClusterConnection;
 import io.ridgeline.client.internal.OrdinalLayout;
+import io.ridgeline.client.internal.Utf8;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -16,14 +19,17 @@ import org.jspecify.annotations.Nullable;
 /// The result of a successful append, which is on stable storage on a quorum of replicas. If it had
 /// only timers, its sequences and ordinal are those of records that no read returns.
 public final class AppendResult {
-    private final Append append;
+    private final ClusterConnection connection;
+    private final SentEvents sent;
     private final byte[] message;
     private final int offset;
     private final int length;
     private @Nullable AppendResponse decoded;
 
-    AppendResult(Append append, byte[] message, int offset, int length) {
-        this.append = append;
+    AppendResult(
+            ClusterConnection connection, SentEvents sent, byte[] message, int offset, int length) {
+        this.connection = connection;
+        this.sent = sent;
         this.message = message;
         this.offset = offset;
         this.length = length;
@@ -33,7 +39,8 @@ public final class AppendResult {
     /// events}
     ///
     /// @param stored the events of that append
-    static Optional<AppendResult> ofRepeat(RidgelineClient client, List<RecordedEvent> stored) {
+    static Optional<AppendResult> ofRepeat(
+            ClusterConnection connection, List<RecordedEvent> stored) {
         if (stored.isEmpty()) {
             return Optional.empty();
         }
@@ -52,14 +59,19 @@ public final class AppendResult {
                 .setStream(first.stream())
                 .setFirstVersion(first.version())
                 .setLastVersion(last.version());
-        Append append = client.append(first.stream());
-        stored.forEach(event -> append.event(EventData.json(event.type(), "").withId(event.id())));
+        SentEvents sent =
+                new SentEvents(
+                        stored.stream()
+                                .map(event -> EventData.json(event.type(), "").withId(event.id()))
+                                .toList(),
+                        Collections.nCopies(stored.size(), Utf8.encode(first.stream())),
+                        first.partitionKey());
         byte[] message = response.build().toByteArray();
-        return Optional.of(new AppendResult(append, message, 0, message.length));
+        return Optional.of(new AppendResult(connection, sent, message, 0, message.length));
     }
 
-    Append append() {
-        return append;
+    SentEvents sent() {
+        return sent;
     }
 
     /// Decodes the message on first use, since most callers only need to know that the append
@@ -127,9 +139,9 @@ public final class AppendResult {
         if (response.getStreamsCount() == 0) {
             throw new IllegalStateException("an append with only timers has no version");
         }
+        String stream = sent.events().isEmpty() ? "" : sent.streamOf(sent.events().size() - 1);
         int last = response.getStreamsCount() - 1;
-        while (last > 0
-                && !response.getStreams(last).getStream().equals(append.streamOfLastEvent())) {
+        while (last > 0 && !response.getStreams(last).getStream().equals(stream)) {
             last--;
         }
         return response.getStreams(last).getLastVersion();
@@ -137,7 +149,7 @@ public final class AppendResult {
 
     /// {@return the ids of the events, in their order}
     public List<UUID> eventIds() {
-        return append.eventIds();
+        return sent.events().stream().map(EventData::id).toList();
     }
 
     /// {@return whether an earlier attempt of this append had already succeeded} The result then
@@ -152,6 +164,6 @@ public final class AppendResult {
         TreeMap<Integer, Position.Place> places = new TreeMap<>();
         places.put(
                 place.getPartition(), new Position.Place(place.getHistory(), place.getSequence()));
-        return new Position(append.client().clusterId(), places);
+        return new Position(connection.clusterId(), places);
     }
 }

@@ -32,16 +32,16 @@ final class AppendedEvents {
             // The append, or the earlier attempt that it repeats, had only timers.
             return List.of();
         }
-        Append append = result.append();
-        List<EventData> events = append.events();
+        SentEvents sent = result.sent();
+        List<EventData> events = sent.events();
         List<RecordedEvent> recorded = new ArrayList<>(events.size());
         for (EventData event : events) {
             int place = recorded.size();
-            String stream = append.streamOf(place);
+            String stream = sent.streamOf(place);
             long ordinal = OrdinalLayout.ofEvent(result.lastOrdinal(), events.size(), place);
             recorded.add(
                     toEvent(
-                            message(stream, append.partitionKey(), event)
+                            message(stream, sent.partitionKey(), event)
                                     .setVersion(nextVersions.merge(stream, 1L, Long::sum) - 1)
                                     .setPartition(result.partition())
                                     .setHistory(result.history())
@@ -58,7 +58,7 @@ final class AppendedEvents {
     }
 
     /// {@return the position after some events; [Position#START] for none}
-    static Position positionOf(RidgelineClient client, List<RecordedEvent> events) {
+    static Position positionOf(EventCalls client, List<RecordedEvent> events) {
         SortedMap<Integer, Position.Place> places = new TreeMap<>();
         for (RecordedEvent event : events) {
             places.merge(
@@ -66,7 +66,9 @@ final class AppendedEvents {
                     new Position.Place(event.history(), event.sequence()),
                     (one, other) -> one.sequence() > other.sequence() ? one : other);
         }
-        return places.isEmpty() ? Position.START : new Position(client.clusterId(), places);
+        return places.isEmpty()
+                ? Position.START
+                : new Position(client.connection().clusterId(), places);
     }
 
     private static io.ridgeline.api.v1.RecordedEvent.Builder message(

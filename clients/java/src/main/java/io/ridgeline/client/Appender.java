@@ -156,7 +156,7 @@ public final class Appender implements AutoCloseable {
     /// Sends a transaction that has its room, and then the rest of its replacements.
     private void send(Chained chained, Append append, EncodedAppend encoded, List<Append> rest) {
         appends.submit(
-                new SentAppend(append, encoded, timeout) {
+                new Append.Sent(append, encoded, timeout) {
                     @Override
                     void onResult(AppendResult result) {
                         if (rest.isEmpty()) {

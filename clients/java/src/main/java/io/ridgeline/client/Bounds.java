@@ -4,6 +4,7 @@ import io.ridgeline.api.v1.EventStoreGrpc;
 import io.ridgeline.api.v1.GetBoundsRequest;
 import io.ridgeline.api.v1.GetBoundsResponse;
 import io.ridgeline.api.v1.PartitionPosition;
+import io.ridgeline.client.internal.ClusterMap;
 import io.ridgeline.client.internal.FeedFactory;
 import io.ridgeline.client.internal.ReportedEnds;
 import java.time.Instant;
@@ -16,11 +17,9 @@ import java.util.concurrent.CompletableFuture;
 
 /// Looks up where sources end, and where a time lies in them. All methods but [#ask] block.
 final class Bounds {
-    private final RidgelineClient client;
     private final FeedFactory feeds;
 
-    Bounds(RidgelineClient client, FeedFactory feeds) {
-        this.client = client;
+    Bounds(FeedFactory feeds) {
         this.feeds = feeds;
     }
 
@@ -30,7 +29,7 @@ final class Bounds {
     }
 
     GetBoundsResponse of(Source source) {
-        return RidgelineClient.await(ask(source));
+        return RidgelineException.await(ask(source));
     }
 
     Position end(Source source) {
@@ -45,7 +44,7 @@ final class Bounds {
 
     Position position(int partition, int history, long sequence) {
         return new Position(
-                client.clusterId(),
+                feeds.session().cluster().id(),
                 new TreeMap<>(Map.of(partition, new Position.Place(history, sequence))));
     }
 
@@ -54,12 +53,12 @@ final class Bounds {
     /// @param ends receives the ends of partitions
     private Position endOfAll(ReportedEnds ends) {
         SortedMap<Integer, Position.Place> places = new TreeMap<>();
-        Set<Integer> left = client.partitions();
+        Set<Integer> left = lineage().partitions();
         while (!left.isEmpty()) {
             left.forEach(feeds.refresher()::notePartition);
             for (CompletableFuture<GetBoundsResponse> answer :
                     left.stream().map(Source::partition).map(this::ask).toList()) {
-                GetBoundsResponse bounds = RidgelineClient.await(answer);
+                GetBoundsResponse bounds = RidgelineException.await(answer);
                 places.putAll(position(bounds.getEnd()).partitions());
                 if (bounds.hasEnded()) {
                     ends.add(bounds.getEnded());
@@ -68,7 +67,7 @@ final class Bounds {
             left = ends.begun().partitions();
             left.removeAll(places.keySet());
         }
-        return new Position(client.clusterId(), places);
+        return new Position(feeds.session().cluster().id(), places);
     }
 
     Position positionAt(Source source, Instant time) {
@@ -95,7 +94,7 @@ final class Bounds {
 
     /// {@return the position just before the first event at or after a time}
     private Optional<Position> beforeFirst(Source source, Instant time, Position end) {
-        return client.read(source)
+        return new Read(feeds, source)
                 .processStreams()
                 .since(time)
                 .atLeast(end)
@@ -122,5 +121,11 @@ final class Bounds {
                     feeds.session().note(end);
                     return bounds;
                 });
+    }
+
+    /// {@return all partitions, with the splits and merges that the answering node knows} Blocks,
+    /// and refreshes the routing.
+    Lineage lineage() {
+        return RidgelineException.await(feeds.refresher().fetch().thenApply(ClusterMap::lineage));
     }
 }

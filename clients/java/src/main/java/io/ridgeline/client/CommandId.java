@@ -48,7 +48,7 @@ record CommandId(String text, boolean mayHaveTimers) {
     ///
     /// @param partitionKey that of a command; empty for a transaction, which may have used any
     static List<RecordedEvent> storedEvents(
-            RidgelineClient client, IntFunction<UUID> ids, String partitionKey) {
+            EventCalls client, IntFunction<UUID> ids, String partitionKey) {
         List<RecordedEvent> stored = new ArrayList<>();
         do {
             RecordedEvent first = client.get(ids.apply(stored.size()), partitionKey).orElse(null);
@@ -72,7 +72,7 @@ record CommandId(String text, boolean mayHaveTimers) {
     }
 
     /// {@return the events of the first attempt of a command; empty if none has taken effect}
-    Optional<List<RecordedEvent>> firstAttempt(RidgelineClient client, Source.OneStream source) {
+    Optional<List<RecordedEvent>> firstAttempt(EventCalls client, Source.OneStream source) {
         IntFunction<UUID> ids = ofCommand(source.stream());
         Source.OneStream stream = source.withEffectiveKey();
         List<RecordedEvent> stored = storedEvents(client, ids, stream.partitionKey());
@@ -84,7 +84,7 @@ record CommandId(String text, boolean mayHaveTimers) {
     /// {@return whether a trimmed event or a change of a timer has an id}
     ///
     /// @param stream with its effective key
-    boolean isTakenUnseen(RidgelineClient client, Source.OneStream stream, UUID id) {
+    boolean isTakenUnseen(EventCalls client, Source.OneStream stream, UUID id) {
         Append probe = client.append(stream.stream()).partitionKey(stream.partitionKey());
         if (mayHaveTimers) {
             return isTaken(probe.timer(TimerChange.cancel(PROBE).withId(id)));

@@ -18,7 +18,7 @@ record CommandOptions(@Nullable CommandId id, AddedMetadata metadata) {
     }
 
     /// {@return the events that an earlier attempt of the command has stored}
-    List<RecordedEvent> storedEvents(RidgelineClient client, Source.OneStream source) {
+    List<RecordedEvent> storedEvents(EventCalls client, Source.OneStream source) {
         return id == null
                 ? List.of()
                 : CommandId.storedEvents(
@@ -30,8 +30,8 @@ record CommandOptions(@Nullable CommandId id, AddedMetadata metadata) {
     /// {@return the options of a command that starts on this thread, with all of its metadata}
     ///
     /// @throws IllegalStateException if the thread is running a transaction
-    CommandOptions start(RidgelineClient client, boolean mayHaveTimers) {
-        TransactionRun.requireNone();
+    CommandOptions start(EventCalls client, boolean mayHaveTimers) {
+        TransactionScope.requireNone();
         return new CommandOptions(
                 id == null ? null : new CommandId(id.text(), mayHaveTimers),
                 client.metadata().forCommand(metadata));

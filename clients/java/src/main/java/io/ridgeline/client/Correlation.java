@@ -26,8 +26,6 @@ import java.util.UUID;
 ///
 /// An append that differs from an earlier one only in its trace context is a repeat of it.
 public final class Correlation {
-    static final String TRACEPARENT = "traceparent";
-    static final String TRACESTATE = "tracestate";
     private static final String CAUSATION_ID = "$causationId";
     private static final String CORRELATION_ID = "$correlationId";
 
@@ -84,9 +82,9 @@ public final class Correlation {
         }
         Map<String, String> trace = new LinkedHashMap<>();
         if (!parent.isEmpty()) {
-            trace.put(TRACEPARENT, parent);
+            trace.put(Traces.TRACEPARENT, parent);
             if (!state.isEmpty()) {
-                trace.put(TRACESTATE, state);
+                trace.put(Traces.TRACESTATE, state);
             }
         }
         Map<String, String> fields = cause == null ? Map.of() : propagatedFields(cause);
@@ -146,7 +144,7 @@ public final class Correlation {
     }
 
     private static Optional<String> traceparent(Map<String, String> members) {
-        return member(members, TRACEPARENT).filter(Traces::isValid);
+        return member(members, Traces.TRACEPARENT).filter(Traces::isValid);
     }
 
     /// {@return the vendor-specific W3C trace state of an event; empty if it has none, or no valid
@@ -156,7 +154,7 @@ public final class Correlation {
     }
 
     private static Optional<String> tracestate(Map<String, String> members) {
-        return traceparent(members).flatMap(parent -> member(members, TRACESTATE));
+        return traceparent(members).flatMap(parent -> member(members, Traces.TRACESTATE));
     }
 
     private static Map<String, String> members(RecordedEvent event) {

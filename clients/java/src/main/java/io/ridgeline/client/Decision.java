@@ -37,7 +37,10 @@ final class Decision<S> {
         state = seen;
         try {
             EventsAndTimers decided = decide.apply(seen);
-            List<EventData> all = decided.events().stream().map(command.metadata()::addTo).toList();
+            List<EventData> all =
+                    decided.events().stream()
+                            .map(event -> event.adding(command.metadata()))
+                            .toList();
             if (evolve instanceof TypedFold<S> typed) {
                 for (EventData event : all) {
                     state = isApplied.test(event) ? typed.applyUnsent(state, event) : state;
@@ -64,7 +67,7 @@ final class Decision<S> {
     void addTo(Append append, String stream) {
         CommandId id = command.id();
         IntFunction<UUID> ids = id == null ? null : id.ofCommand(stream);
-        Instant now = append.client().now();
+        Instant now = append.connection().now();
         for (int i = 0; i < events.size(); i++) {
             EventData event = AppendedEvents.timed(events.get(i), now);
             append.event(ids == null ? event : event.withId(ids.apply(i)));
@@ -82,7 +85,7 @@ final class Decision<S> {
     /// [empty][#isEmpty]} A repeat decides on a later state than the first attempt.
     ///
     /// @throws RuntimeException the refusal of a command that is no repeat
-    Optional<List<RecordedEvent>> firstAttempt(RidgelineClient client, Source.OneStream source) {
+    Optional<List<RecordedEvent>> firstAttempt(EventCalls client, Source.OneStream source) {
         CommandId id = command.id();
         Optional<List<RecordedEvent>> first =
                 id == null ? Optional.empty() : id.firstAttempt(client, source);

@@ -23,7 +23,7 @@ import java.util.function.Function;
 ///
 /// @param <S> the type of the state, which must be immutable
 public final class Decisions<S> {
-    private final RidgelineClient client;
+    private final EventCalls client;
     private final String partitionKey;
     private final QueryStates<S> states;
     private final ConflictRetries retries;
@@ -152,7 +152,7 @@ public final class Decisions<S> {
             // The long read needs no turn.
             Seen<S> seen = states.load(query, false);
             // Turns only save attempts, so a decision that hangs must not stop the others.
-            turn.await(client.timeout());
+            turn.await(client.connection().timeout());
             return run(
                     query,
                     target,
@@ -238,6 +238,6 @@ public final class Decisions<S> {
 
     private DecisionResult<S> repeatOf(List<RecordedEvent> stored, Query query) {
         return new DecisionResult<>(
-                load(query), stored, AppendResult.ofRepeat(client, stored), true);
+                load(query), stored, AppendResult.ofRepeat(client.connection(), stored), true);
     }
 }

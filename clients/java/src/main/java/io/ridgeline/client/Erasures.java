@@ -95,7 +95,7 @@ public final class Erasures {
     }
 
     private EraseResponse ask(EraseRequest dryRun) {
-        return RidgelineClient.await(calls.lengthy(ErasureGrpc.getEraseMethod(), dryRun, false));
+        return RidgelineException.await(calls.lengthy(ErasureGrpc.getEraseMethod(), dryRun, false));
     }
 
     /// {@return whether an erasure is complete: a new search finds nothing left to erase, and every
@@ -112,7 +112,7 @@ public final class Erasures {
     /// `eraser` or `operator`.
     public ErasureReceipt receipt() {
         return ErasureReceipt.of(
-                RidgelineClient.await(
+                RidgelineException.await(
                         calls.lengthy(
                                 ErasureGrpc.getGetErasureReceiptMethod(),
                                 GetErasureReceiptRequest.getDefaultInstance(),

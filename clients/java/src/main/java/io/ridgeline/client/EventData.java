@@ -155,6 +155,17 @@ public final class EventData {
         return new EventData(id, type, contentType, data, merged, tags, createdMicros, schemaId);
     }
 
+    /// {@return this event with further members} They replace the fields that the client has added
+    /// before, but not the cause, the trace, or the event's own metadata.
+    ///
+    /// @throws IllegalArgumentException if fields are required, and the metadata is not a JSON
+    ///   object
+    EventData adding(AddedMetadata added) {
+        return added.equals(AddedMetadata.NONE)
+                ? this
+                : withAddedMetadata(added.over(addedMetadata()));
+    }
+
     AddedMetadata addedMetadata() {
         return metadata.added();
     }

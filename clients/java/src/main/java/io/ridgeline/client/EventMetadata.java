@@ -1,6 +1,7 @@
 package io.ridgeline.client;
 
 import io.ridgeline.client.internal.MetadataFields;
+import io.ridgeline.client.internal.Traces;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
@@ -37,7 +38,7 @@ final class EventMetadata {
             tags = List.of();
             return;
         }
-        trace = ownMembers.containsKey(Correlation.TRACEPARENT) ? Map.of() : added.trace();
+        trace = ownMembers.containsKey(Traces.TRACEPARENT) ? Map.of() : added.trace();
         // Nodes overlook the trace context of a repeat only if it comes first.
         Map<String, String> members = new LinkedHashMap<>(trace);
         members.putAll(added.cause());

@@ -15,7 +15,6 @@ import io.ridgeline.client.internal.FailureException;
 import io.ridgeline.client.internal.FeedFactory;
 import io.ridgeline.client.internal.GroupAwait;
 import io.ridgeline.client.internal.NodeSelector;
-import io.ridgeline.client.internal.PositionCodec;
 import io.ridgeline.client.internal.Utf8;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -189,7 +188,7 @@ public final class Group {
                 within(
                         "the longest backoff in milliseconds",
                         TimeUnit.MILLISECONDS.convert(longest),
-                        (int) MemberRetries.PAUSE_MAX.toMillis());
+                        (int) GroupHandler.RetryAfterException.PAUSE_MAX.toMillis());
         int firstMillis =
                 within(
                         "the first backoff in milliseconds",
@@ -315,7 +314,7 @@ public final class Group {
 
     private GroupChange create(CreateGroupRequest request, NodeSelector selector) {
         return new GroupChange(
-                RidgelineClient.await(
+                RidgelineException.await(
                         feeds.unaryCalls()
                                 .command(
                                         ConsumerGroupsGrpc.getCreateGroupMethod(),
@@ -385,7 +384,14 @@ public final class Group {
         }
         GroupMember started =
                 new GroupMember(
-                        feeds, members, join.build(), batches, retries, positions, listener);
+                        feeds,
+                        members::add,
+                        members::remove,
+                        join.build(),
+                        batches,
+                        retries,
+                        positions,
+                        listener);
         started.start();
         return started;
     }
@@ -409,13 +415,13 @@ public final class Group {
                     feeds,
                     AwaitGroupRequest.newBuilder()
                             .setGroup(create.getGroup())
-                            .setPosition(PositionCodec.encode(write)),
+                            .setPosition(write.toMessage()),
                     timeout);
         } catch (FailureException e) {
             throw RidgelineException.of(e.failure());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw RidgelineException.of(RidgelineClient.INTERRUPTED);
+            throw RidgelineException.of(RidgelineException.INTERRUPTED);
         }
     }
 }

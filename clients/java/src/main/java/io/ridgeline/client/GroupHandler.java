@@ -36,6 +36,8 @@ public interface GroupHandler {
     final class RetryAfterException extends RuntimeException {
         private static final long serialVersionUID = 1;
 
+        static final Duration PAUSE_MAX = Duration.ofDays(1);
+
         private final Duration pause;
         private final Throwable failure;
 
@@ -46,7 +48,7 @@ public interface GroupHandler {
         public RetryAfterException(Duration pause, Throwable failure) {
             super(failure.toString(), failure, false, false);
             long millis = Math.max(1, TimeUnit.MILLISECONDS.convert(pause));
-            this.pause = Duration.ofMillis(Math.min(millis, MemberRetries.PAUSE_MAX.toMillis()));
+            this.pause = Duration.ofMillis(Math.min(millis, PAUSE_MAX.toMillis()));
             this.failure = failure;
         }
 

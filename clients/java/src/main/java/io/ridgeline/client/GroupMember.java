@@ -25,6 +25,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// A running member of a [Group]. It joins again by itself after any transient failure.
@@ -45,7 +46,8 @@ public final class GroupMember implements AutoCloseable {
     }
 
     private final FeedFactory feeds;
-    private final StartedMembers started;
+    private final Consumer<GroupMember> onStart;
+    private final Consumer<GroupMember> onClose;
     private final String group;
     private final GroupBatches batches;
     private final MemberRetries retries;
@@ -81,14 +83,16 @@ public final class GroupMember implements AutoCloseable {
     /// @param listener null to log failures
     GroupMember(
             FeedFactory feeds,
-            StartedMembers started,
+            Consumer<GroupMember> onStart,
+            Consumer<GroupMember> onClose,
             ConsumeRequest.Join join,
             GroupBatches batches,
             MemberRetries retries,
             @Nullable OwnPositions positions,
             @Nullable Listener listener) {
         this.feeds = feeds;
-        this.started = started;
+        this.onStart = onStart;
+        this.onClose = onClose;
         this.join = join;
         this.group = join.getGroup();
         this.batches = batches;
@@ -117,12 +121,12 @@ public final class GroupMember implements AutoCloseable {
         feeds.receivers().add(new Restart(), done);
         thread(this::run, "").start();
         try {
-            RidgelineException.await(firstAttempt, RidgelineClient.INTERRUPTED);
+            RidgelineException.await(firstAttempt, RidgelineException.INTERRUPTED);
         } catch (RuntimeException e) {
             close();
             throw e;
         }
-        started.add(this);
+        onStart.accept(this);
     }
 
     private void run() {
@@ -198,7 +202,7 @@ public final class GroupMember implements AutoCloseable {
         synchronized (this) {
             isClosing = true;
         }
-        started.remove(this);
+        onClose.accept(this);
         if (handlerThreads.contains(Thread.currentThread())) {
             thread(this::leave, "-closing").start();
         } else {
@@ -360,7 +364,7 @@ public final class GroupMember implements AutoCloseable {
             RidgelineException.await(
                     CompletableFuture.anyOf(joined, done)
                             .completeOnTimeout(false, millis, TimeUnit.MILLISECONDS),
-                    RidgelineClient.INTERRUPTED);
+                    RidgelineException.INTERRUPTED);
             if (!joined.isDone() && !done.isDone()) {
                 throw RidgelineException.of(
                         Failure.of(

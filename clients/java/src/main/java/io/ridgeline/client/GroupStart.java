@@ -2,7 +2,6 @@ package io.ridgeline.client;
 
 import io.ridgeline.api.v1.OrderStart;
 import io.ridgeline.client.internal.OrderedPlace;
-import io.ridgeline.client.internal.PositionCodec;
 import java.time.Instant;
 
 /// The place at which a new [Group] begins, or to which it is [reset][Groups#reset].
@@ -25,8 +24,7 @@ public final class GroupStart {
     /// replaces}
     public static GroupStart after(Position position) {
         return new GroupStart(
-                io.ridgeline.api.v1.GroupStart.newBuilder()
-                        .setAfter(PositionCodec.encode(position)));
+                io.ridgeline.api.v1.GroupStart.newBuilder().setAfter(position.toMessage()));
     }
 
     /// {@return a start after the event with an [ordinal][RecordedEvent#ordinal()]}

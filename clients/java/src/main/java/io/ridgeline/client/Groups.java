@@ -291,17 +291,18 @@ public final class Groups {
     }
 
     private <Q, R> R ask(MethodDescriptor<Q, R> method, Q request) {
-        return RidgelineClient.await(calls.askAny(method, request));
+        return RidgelineException.await(calls.askAny(method, request));
     }
 
     private <Q, R> R change(MethodDescriptor<Q, R> method, Q request) {
-        return RidgelineClient.await(calls.command(method, request, NodeSelector.any(nodes)));
+        return RidgelineException.await(calls.command(method, request, NodeSelector.any(nodes)));
     }
 
     /// A second execution could skip another event, or replay events again.
     private <Q, R> R once(MethodDescriptor<Q, R> method, Q request, boolean dryRun) {
         return dryRun
                 ? ask(method, request)
-                : RidgelineClient.await(calls.command(method, request, NodeSelector.once(nodes)));
+                : RidgelineException.await(
+                        calls.command(method, request, NodeSelector.once(nodes)));
     }
 }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// time, and can then throw [RidgelineException]. For the child of a split or merge, this needs a
 /// quorum. Arguments must belong to the key, or they may cause an [IllegalArgumentException].
 public final class KeyOffsets {
-    private final RidgelineClient client;
+    private final EventCalls client;
     private final FeedFactory feeds;
     private final Source key;
     private final NavigableMap<Integer, Span> spans = new ConcurrentSkipListMap<>();
@@ -39,7 +39,7 @@ public final class KeyOffsets {
         }
     }
 
-    KeyOffsets(RidgelineClient client, FeedFactory feeds, Source key) {
+    KeyOffsets(EventCalls client, FeedFactory feeds, Source key) {
         this.client = client;
         this.feeds = feeds;
         this.key = key;
@@ -92,8 +92,7 @@ public final class KeyOffsets {
             long sequence = offset - span.firstOffset();
             if (sequence >= 0) {
                 return isCurrent || sequence <= span.last().sequence()
-                        ? new Bounds(client, feeds)
-                                .position(each.getKey(), span.last().history(), sequence)
+                        ? client.bounds().position(each.getKey(), span.last().history(), sequence)
                         : null;
             }
         }
@@ -120,13 +119,13 @@ public final class KeyOffsets {
     /// Unlike the bounds of the key, the routing is available without a quorum.
     private boolean isFounding(int partition) {
         Lineage known = feeds.nodes().map().lineage();
-        return (known.parents().isEmpty() ? client.lineage() : known)
+        return (known.parents().isEmpty() ? client.bounds().lineage() : known)
                 .founding()
                 .contains(partition);
     }
 
     private void refresh() {
-        GetBoundsResponse bounds = new Bounds(client, feeds).of(key);
+        GetBoundsResponse bounds = client.bounds().of(key);
         List<PartitionPosition> ends = new ArrayList<>(bounds.getAncestorsList());
         ends.add(bounds.getEnd());
         long first = 0;

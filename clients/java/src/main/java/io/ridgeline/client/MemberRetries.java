@@ -2,14 +2,12 @@ package io.ridgeline.client;
 
 import io.ridgeline.api.v1.ConsumeRequest;
 import io.ridgeline.client.internal.NeverParks;
-import java.time.Duration;
 
 /// The pauses that a member asks for after a failure, and whether it ever lets the group park.
 ///
 /// @param firstMillis 0 for the backoff of the group
 record MemberRetries(long firstMillis, long longestMillis, boolean isEndless) {
     static final MemberRetries OF_GROUP = new MemberRetries(0, 0, false);
-    static final Duration PAUSE_MAX = Duration.ofDays(1);
 
     /// Adds a failure to an answer.
     ///

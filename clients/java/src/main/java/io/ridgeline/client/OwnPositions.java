@@ -3,7 +3,6 @@ package io.ridgeline.client;
 import io.ridgeline.api.v1.ConsumeRequest;
 import io.ridgeline.api.v1.ConsumeResponse;
 import io.ridgeline.api.v1.RangePosition;
-import io.ridgeline.client.internal.PositionCodec;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
@@ -41,7 +40,7 @@ sealed interface OwnPositions {
                                 "the handler has left out a range");
                 resume.addRanges(range.toBuilder().setOrdinal(ordinal));
             }
-            stored.seen().forEach(position -> resume.addSeen(PositionCodec.encode(position)));
+            stored.seen().forEach(position -> resume.addSeen(position.toMessage()));
             return resume.build();
         }
 

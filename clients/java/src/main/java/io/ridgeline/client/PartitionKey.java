@@ -1,6 +1,5 @@
 package io.ridgeline.client;
 
-import io.ridgeline.client.internal.FeedFactory;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,14 +19,12 @@ import java.util.function.BiFunction;
 /// Results are held in memory. For large ones, or for another consistency, read [Source#key] with
 /// [Read#matching].
 public final class PartitionKey {
-    private final RidgelineClient client;
-    private final FeedFactory feeds;
+    private final EventCalls client;
     private final String key;
     private final Source source;
 
-    PartitionKey(RidgelineClient client, FeedFactory feeds, String key) {
+    PartitionKey(EventCalls client, String key) {
         this.client = client;
-        this.feeds = feeds;
         this.key = key;
         this.source = Source.key(key);
     }
@@ -71,6 +68,6 @@ public final class PartitionKey {
 
     /// {@return a new converter between the positions of this key and its offsets} Does not block.
     public KeyOffsets offsets() {
-        return new KeyOffsets(client, feeds, source);
+        return new KeyOffsets(client, client.connection().feeds(), source);
     }
 }

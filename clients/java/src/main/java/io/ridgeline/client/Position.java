@@ -1,7 +1,9 @@
 package io.ridgeline.client;
 
+import com.google.protobuf.ByteString;
+import io.ridgeline.api.forms.Ids;
 import io.ridgeline.api.forms.PositionText;
-import io.ridgeline.client.internal.PositionCodec;
+import io.ridgeline.api.v1.PartitionPosition;
 import io.ridgeline.client.internal.Slots;
 import io.ridgeline.client.internal.Utf8;
 import java.util.Collections;
@@ -67,7 +69,7 @@ public record Position(
     /// @throws IllegalArgumentException if the text is not a position
     public static Position parse(String text) {
         var message = PositionText.parse(text);
-        Position plain = PositionCodec.decode(message);
+        Position plain = Position.of(message);
         if (plain.partitions.isEmpty() || !message.getPartitions(0).hasKeyHash()) {
             return plain;
         }
@@ -98,10 +100,39 @@ public record Position(
     /// key and `@`.
     @Override
     public String toString() {
-        var message = PositionCodec.encode(this).toBuilder();
+        var message = toMessage().toBuilder();
         if (keyHash != null) {
             message.getPartitionsBuilderList().forEach(each -> each.setKeyHash(keyHash));
         }
         return PositionText.format(message.build());
+    }
+
+    /// {@return the position in a message of the gRPC API, without its key}
+    ///
+    /// @hidden
+    public static Position of(io.ridgeline.api.v1.Position message) {
+        SortedMap<Integer, Place> places = new TreeMap<>();
+        for (PartitionPosition place : message.getPartitionsList()) {
+            places.put(place.getPartition(), new Place(place.getHistory(), place.getSequence()));
+        }
+        ByteString cluster = message.getClusterId();
+        return new Position(cluster.size() == Ids.BYTES ? Ids.decode(cluster) : null, places);
+    }
+
+    /// {@return this position as a message of the gRPC API, without its key}
+    ///
+    /// @hidden
+    public io.ridgeline.api.v1.Position toMessage() {
+        io.ridgeline.api.v1.Position.Builder message = io.ridgeline.api.v1.Position.newBuilder();
+        if (cluster != null) {
+            message.setClusterId(Ids.encode(cluster));
+        }
+        partitions.forEach((partition, place) ->
+                message.addPartitions(
+                        PartitionPosition.newBuilder()
+                                .setPartition(partition)
+                                .setHistory(place.history())
+                                .setSequence(place.sequence())));
+        return message.build();
     }
 }

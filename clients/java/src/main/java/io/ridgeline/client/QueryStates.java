@@ -6,7 +6,7 @@ import java.util.function.UnaryOperator;
 
 /// Builds states from the events of a partition key that match a query. Its methods block.
 record QueryStates<S>(
-        RidgelineClient client,
+        EventCalls client,
         String partitionKey,
         S initial,
         BiFunction<S, RecordedEvent, S> evolve,

@@ -17,7 +17,6 @@ import io.ridgeline.client.internal.FailureException;
 import io.ridgeline.client.internal.Feed;
 import io.ridgeline.client.internal.FeedFactory;
 import io.ridgeline.client.internal.OrderedPlace;
-import io.ridgeline.client.internal.PositionCodec;
 import io.ridgeline.client.internal.Slots;
 import io.ridgeline.client.internal.Utf8;
 import java.time.Instant;
@@ -385,12 +384,12 @@ public final class Read {
                             .setPartitionKey(one.partitionKey())
                             .setDirection(direction)
                             .setConsistency(consistency)
-                            .setAfter(PositionCodec.encode(visible));
+                            .setAfter(visible.toMessage());
             if (remaining >= 0) {
                 request.setLimit(remaining);
             }
             if (after != null) {
-                request.setStartAfter(PositionCodec.encode(cursor.position()));
+                request.setStartAfter(cursor.position().toMessage());
             } else if (next != null) {
                 request.setFromVersion(next);
             }
@@ -402,12 +401,12 @@ public final class Read {
                             .setReportsRemoved(!refused.isEmpty())
                             .setFilter(filter)
                             .setConsistency(consistency)
-                            .setVisible(PositionCodec.encode(visible));
+                            .setVisible(visible.toMessage());
             if (remaining >= 0) {
                 request.setLimit(remaining);
             }
             if (!cursor.position().partitions().isEmpty()) {
-                request.setAfter(PositionCodec.encode(cursor.position()));
+                request.setAfter(cursor.position().toMessage());
             } else if (next != null) {
                 request.setFromSequence(next);
             }
@@ -419,12 +418,12 @@ public final class Read {
                             .setPartition(one.partition())
                             .setDirection(direction)
                             .setConsistency(consistency)
-                            .setAfter(PositionCodec.encode(visible));
+                            .setAfter(visible.toMessage());
             if (remaining >= 0) {
                 request.setLimit(remaining);
             }
             if (after != null) {
-                request.setStartAfter(PositionCodec.encode(cursor.position()));
+                request.setStartAfter(cursor.position().toMessage());
             } else if (next != null) {
                 request.setFromSequence(next);
             }
@@ -434,14 +433,14 @@ public final class Read {
                 ReadAllRequest.newBuilder()
                         .setFilter(filter)
                         .setConsistency(consistency)
-                        .setVisible(PositionCodec.encode(visible));
+                        .setVisible(visible.toMessage());
         OrderedPlace order = cursor.order();
         request.setOrdered(order != null && order.isGuaranteed());
         if (order != null) {
             request.setDirection(direction).setStart(order.start());
         }
         if (order == null || !(order.hasCheckpoint() || backward)) {
-            request.setAfter(PositionCodec.encode(cursor.position()));
+            request.setAfter(cursor.position().toMessage());
         }
         if (remaining >= 0) {
             request.setLimit(remaining);
@@ -452,7 +451,7 @@ public final class Read {
     private Position visible() {
         IntPredicate isRead = any -> true;
         if (source instanceof Source.OneStream one) {
-            isRead = feeds.refresher().mayHold(Slots.slotOf(one));
+            isRead = feeds.refresher().mayHold(Slots.slotOf(one.stream(), one.partitionKey()));
         } else if (source instanceof Source.OneKey one) {
             isRead = feeds.refresher().mayHold(Slots.slotOf(one.partitionKey()));
         } else if (source instanceof Source.OnePartition one) {

@@ -26,6 +26,7 @@ import io.ridgeline.api.wire.MalformedProtoException;
 import io.ridgeline.api.wire.ProtoReader;
 import io.ridgeline.client.internal.Cursor;
 import io.ridgeline.client.internal.Failure;
+import io.ridgeline.client.internal.FailureException;
 import io.ridgeline.client.internal.OrdinalLayout;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -159,11 +160,11 @@ public final class RecordedEvent {
         index();
         ByteBuffer bytes = bytes(id);
         if (bytes.remaining() != 2 * Long.BYTES) {
-            throw Failure.of(
+            throw new FailureException(
+                    Failure.of(
                             ErrorCode.UNRECOGNIZED,
                             Outcome.NOTHING_HAPPENED,
-                            "an event id of " + bytes.remaining() + " bytes")
-                    .toException();
+                            "an event id of " + bytes.remaining() + " bytes"));
         }
         return new UUID(bytes.getLong(), bytes.getLong());
     }

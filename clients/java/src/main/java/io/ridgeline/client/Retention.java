@@ -51,7 +51,7 @@ public final class Retention {
     }
 
     private ListRetentionRulesResponse state(String stream) {
-        return RidgelineClient.await(
+        return RidgelineException.await(
                 calls.askAny(
                         RetentionGrpc.getListRetentionRulesMethod(),
                         ListRetentionRulesRequest.newBuilder()
@@ -157,7 +157,7 @@ public final class Retention {
             boolean dryRun) {
         return new RetentionChange(
                 dryRun
-                        ? RidgelineClient.await(calls.askAny(method, request))
+                        ? RidgelineException.await(calls.askAny(method, request))
                         : command(method, request));
     }
 

@@ -1,66 +1,22 @@
 package io.ridgeline.client;
 
-import io.grpc.netty.NettyChannelBuilder;
-import io.netty.channel.EventLoop;
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.epoll.Epoll;
-import io.netty.channel.epoll.EpollEventLoopGroup;
-import io.netty.channel.epoll.EpollSocketChannel;
-import io.netty.channel.nio.NioEventLoopGroup;
-import io.netty.channel.socket.nio.NioSocketChannel;
-import io.netty.util.concurrent.DefaultThreadFactory;
-import io.ridgeline.api.v1.AdminGrpc;
-import io.ridgeline.api.v1.GetBoundsResponse;
-import io.ridgeline.api.v1.GetStatusRequest;
-import io.ridgeline.api.v1.GetStatusResponse;
-import io.ridgeline.api.v1.ListStreamsRequest;
-import io.ridgeline.api.v1.ListStreamsResponse;
-import io.ridgeline.client.internal.AppendDispatcher;
-import io.ridgeline.client.internal.AppendQueue;
 import io.ridgeline.client.internal.ClientOptions;
+import io.ridgeline.client.internal.ClusterConnection;
 import io.ridgeline.client.internal.ClusterIdentity;
-import io.ridgeline.client.internal.ClusterMap;
-import io.ridgeline.client.internal.ClusterMapRefresher;
 import io.ridgeline.client.internal.ConnectionSecurity;
-import io.ridgeline.client.internal.DisconnectCounter;
-import io.ridgeline.client.internal.EventLookup;
-import io.ridgeline.client.internal.Failure;
 import io.ridgeline.client.internal.FeedFactory;
-import io.ridgeline.client.internal.InFlightLimit;
-import io.ridgeline.client.internal.LocalOnly;
-import io.ridgeline.client.internal.MemberCalls;
-import io.ridgeline.client.internal.Node;
-import io.ridgeline.client.internal.NodeSelector;
-import io.ridgeline.client.internal.Nodes;
 import io.ridgeline.client.internal.Observers;
-import io.ridgeline.client.internal.OpenCalls;
-import io.ridgeline.client.internal.Receivers;
 import io.ridgeline.client.internal.ServerAddress;
-import io.ridgeline.client.internal.SessionPosition;
-import io.ridgeline.client.internal.StreamLister;
-import io.ridgeline.client.internal.UnaryCalls;
-import io.ridgeline.client.internal.Utf8;
-import io.ridgeline.client.internal.Watchdog;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -95,7 +51,9 @@ import org.jspecify.annotations.Nullable;
 /// | --- | --- |
 /// | applications | [#connect], [#builder], [#group], [#subscribe], [#close] |
 /// | plain events and frameworks | [#aggregates], [#key], [#append], [#appendAcross], [#appender()], [#read], [#history], [#get(UUID)], [#streams] |
-/// | operators | [#status], [#monitoring], [#groups], [#trim], [#retention], [#timers], [#erasures], [#schemas], [#users], [#backups], [#operations] |
+/// | the upkeep of an application's data | [#groups], [#trim], [#retention], [#timers], [#erasures], [#schemas] |
+///
+/// Operations on the cluster itself are in the library `ridgeline-admin`.
 ///
 /// ## Guarantees
 ///
@@ -117,107 +75,15 @@ import org.jspecify.annotations.Nullable;
 ///
 /// All queues are limited: see [Builder#inFlightBytesMax]. A single thread does all network work.
 public final class RidgelineClient implements AutoCloseable {
-    /// The failure of a wait that was interrupted.
-    static final Failure INTERRUPTED =
-            Failure.of(ErrorCode.CANCELLED, Outcome.NOTHING_HAPPENED, "interrupted while waiting");
-
-    /// The bytes that a connection may buffer for reads and subscriptions.
-    private static final int FLOW_CONTROL_BYTES = 4 * 1024 * 1024;
-
-    /// A message holds at least one event, which can be as large as the server's limits allow.
-    private static final int MESSAGE_BYTES_MAX = 64 * 1024 * 1024;
-
-    /// Pings detect a link that drops all packets. gRPC does not allow a shorter interval.
-    private static final int KEEP_ALIVE_SECONDS = 10;
-
-    private static final int KEEP_ALIVE_TIMEOUT_SECONDS = 5;
-
-    /// Whether epoll is available, which needs fewer system calls.
-    private static final boolean EPOLL = Epoll.isAvailable();
-
-    private final ClusterIdentity cluster;
-    private final EventLoopGroup group;
-    private final ClientOptions options;
-    private final MetadataSource metadata;
-    private final Nodes nodes;
-    private final Watchdog watchdog;
-    private final UnaryCalls unaryCalls;
-    private final ClusterMapRefresher refresher;
+    private final ClusterConnection connection;
     private final FeedFactory feeds;
-    private final EventLookup lookup;
-    private final AppendDispatcher dispatcher;
-    private final AppendQueue appends;
-    private final Operations operations;
+    private final EventCalls events;
     private final StartedMembers members = new StartedMembers();
-    private final List<FreshStartListener> freshStartListeners = new CopyOnWriteArrayList<>();
-    private final AtomicInteger restarts = new AtomicInteger();
-    private final DisconnectCounter disconnects = new DisconnectCounter();
-    private final TurnLocks<String> decisionTurns = new TurnLocks<>();
-    private volatile InstantSource clock = InstantSource.system();
 
-    private RidgelineClient(
-            List<String> servers,
-            ClusterIdentity cluster,
-            ClientOptions options,
-            MetadataSource metadata) {
-        this.metadata = metadata;
-        this.cluster = cluster;
-        this.options = options;
-        ThreadFactory threads = new DefaultThreadFactory("ridgeline-client", true);
-        this.group =
-                EPOLL ? new EpollEventLoopGroup(1, threads) : new NioEventLoopGroup(1, threads);
-        EventLoop loop = group.next();
-        this.nodes = new Nodes(servers, this::connectNode);
-        this.watchdog = new Watchdog(loop, nodes);
-        this.unaryCalls = new UnaryCalls(loop, nodes, options);
-        this.refresher = new ClusterMapRefresher(loop, nodes, unaryCalls);
-        SessionPosition session = new SessionPosition(cluster, refresher::notePartition);
-        this.feeds =
-                new FeedFactory(nodes, options, unaryCalls, refresher, session, new Receivers());
-        this.lookup = new EventLookup(unaryCalls, nodes, refresher, session);
-        InFlightLimit limit =
-                new InFlightLimit(options.inFlightBytesMax(), options.inFlightCountMax());
-        this.dispatcher = new AppendDispatcher(loop, nodes, refresher, options, limit, session);
-        this.appends = new AppendQueue(loop, dispatcher, limit);
-        this.operations = new Operations(this, unaryCalls, refresher);
-    }
-
-    private Node connectNode(String address) {
-        // The callback runs during a call, when the node already exists.
-        Node[] self = new Node[1];
-        OpenCalls calls = new OpenCalls(this::wakeWatchdog);
-        NettyChannelBuilder channel =
-                NettyChannelBuilder.forTarget(ServerAddress.target(ServerAddress.check(address)))
-                        .intercept(
-                                cluster.interceptor(
-                                        () -> self[0].isOfAnotherCluster(System.nanoTime())))
-                        .intercept(calls)
-                        .intercept(new LocalOnly())
-                        .intercept(MemberCalls.interceptor())
-                        .eventLoopGroup(group)
-                        // A class would be instantiated by reflection, which native executables
-                        // lack.
-                        .channelFactory(
-                                () ->
-                                        disconnects.watch(
-                                                EPOLL
-                                                        ? new EpollSocketChannel()
-                                                        : new NioSocketChannel()),
-                                InetSocketAddress.class)
-                        .directExecutor()
-                        .disableServiceConfigLookUp()
-                        .disableRetry()
-                        .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
-                        .keepAliveTimeout(KEEP_ALIVE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                        .flowControlWindow(FLOW_CONTROL_BYTES)
-                        .maxInboundMessageSize(MESSAGE_BYTES_MAX)
-                        .userAgent(options.userAgent());
-        self[0] = new Node(address, options.security().secure(channel).build(), calls);
-        return self[0];
-    }
-
-    private void wakeWatchdog() {
-        watchdog.wake();
+    private RidgelineClient(ClusterConnection connection, MetadataSource metadata) {
+        this.connection = connection;
+        this.feeds = connection.feeds();
+        this.events = new EventCalls(connection, metadata);
     }
 
     /// Creates a client with default settings, without waiting for a connection.
@@ -238,7 +104,7 @@ public final class RidgelineClient implements AutoCloseable {
     /// @param stream the stream of its first events: 1 to 512 bytes of UTF-8 without control
     ///   characters
     public Append append(String stream) {
-        return new Append(this, stream);
+        return events.append(stream);
     }
 
     /// Combines appends to different partition keys into one transaction.
@@ -246,7 +112,7 @@ public final class RidgelineClient implements AutoCloseable {
     /// @param parts 1 to 16 appends that are built but not sent. At least one must have events, and
     ///   the others may have only conditions
     public AppendAcross appendAcross(Append... parts) {
-        return new AppendAcross(feeds, List.of(parts));
+        return events.appendAcross(parts);
     }
 
     /// Appends separate transactions that follow each other in the cluster order, with one disk
@@ -287,14 +153,14 @@ public final class RidgelineClient implements AutoCloseable {
             throw new IllegalArgumentException(
                     "inFlightMax must be at least 1, not " + inFlightMax);
         }
-        return new Appender(appends, options.timeout(), inFlightMax, recovery);
+        return new Appender(connection.appends(), connection.timeout(), inFlightMax, recovery);
     }
 
     /// Starts to build a read.
     ///
     /// @param source the events to read
     public Read read(Source source) {
-        return new Read(feeds, source);
+        return events.read(source);
     }
 
     /// Starts to build a subscription, which delivers existing events and then new ones.
@@ -313,7 +179,7 @@ public final class RidgelineClient implements AutoCloseable {
     ///   [skipped][RecordedEvent#isSkipped] ones
     /// @return the builder
     public <S> Aggregates.Builder<S> aggregates(S initial, BiFunction<S, RecordedEvent, S> evolve) {
-        return new Aggregates.Builder<>(this, initial, evolve);
+        return new Aggregates.Builder<>(events, initial, evolve);
     }
 
     /// Runs commands on several aggregates as one [transaction][CommandTransaction]. Blocks. See
@@ -321,7 +187,7 @@ public final class RidgelineClient implements AutoCloseable {
     ///
     /// @param body may run several times, so it must have no side effects
     public CommandTransaction.Result transaction(Consumer<CommandTransaction> body) {
-        return new TransactionRun(this, null, body).run();
+        return new TransactionRun(events, null, body).run();
     }
 
     /// Runs commands on several aggregates as one [transaction][CommandTransaction] that takes
@@ -337,7 +203,7 @@ public final class RidgelineClient implements AutoCloseable {
     /// @throws IndeterminateException if the transaction may have taken effect
     public CommandTransaction.Result transaction(
             String commandId, Consumer<CommandTransaction> body) {
-        return new TransactionRun(this, new CommandId(commandId, true), body).run();
+        return new TransactionRun(events, new CommandId(commandId, true), body).run();
     }
 
     /// {@return events with the fields of the [MetadataProvider], or of this thread's cause}
@@ -345,19 +211,20 @@ public final class RidgelineClient implements AutoCloseable {
     ///
     /// @throws IllegalArgumentException if there are fields, and the metadata of an event is not a
     ///   JSON object
-    public List<EventData> addMetadata(List<EventData> events) {
-        return events.stream().map(metadata.forCommand(AddedMetadata.NONE)::addTo).toList();
+    public List<EventData> addMetadata(List<EventData> plain) {
+        AddedMetadata added = events.metadata().forCommand(AddedMetadata.NONE);
+        return plain.stream().map(event -> event.adding(added)).toList();
     }
 
     /// {@return an object that queries the events of a partition key, and runs decisions on them}
     /// Does not block.
     public PartitionKey key(String partitionKey) {
-        return new PartitionKey(this, feeds, partitionKey);
+        return new PartitionKey(events, partitionKey);
     }
 
     /// Starts to build a request that deletes the oldest events of a stream.
     public Trim trim(String stream) {
-        return new Trim(this, stream);
+        return new Trim(events.append(stream), stream);
     }
 
     /// {@return the range of versions that can be read in a stream} Blocks, and reflects all
@@ -365,18 +232,14 @@ public final class RidgelineClient implements AutoCloseable {
     ///
     /// @param partitionKey the partition key of the stream; empty if it is the stream's name
     public StreamRange range(String stream, String partitionKey) {
-        return new Bounds(this, feeds).range(Source.stream(stream, partitionKey));
+        return events.range(stream, partitionKey);
     }
 
     /// {@return an iterator over all events of a stream, which fails if some are missing}
     ///
     /// @param partitionKey the partition key of the stream; empty if it is the stream's name
     public StreamHistory history(String stream, String partitionKey) {
-        return new StreamHistory(this, (Source.OneStream) Source.stream(stream, partitionKey));
-    }
-
-    CompletableFuture<GetBoundsResponse> bounds(Source source) {
-        return new Bounds(this, feeds).ask(source);
+        return new StreamHistory(events, (Source.OneStream) Source.stream(stream, partitionKey));
     }
 
     /// {@return whether a stream is deleted by a [tombstone][Trim#tombstone]} Blocks, and sees
@@ -384,13 +247,13 @@ public final class RidgelineClient implements AutoCloseable {
     ///
     /// @param partitionKey the partition key of the stream; empty if it is the stream's name
     public boolean isDeleted(String stream, String partitionKey) {
-        return new Bounds(this, feeds).of(Source.stream(stream, partitionKey)).getDeleted();
+        return events.bounds().of(Source.stream(stream, partitionKey)).getDeleted();
     }
 
     /// {@return the position at the end of each partition of a source} Blocks, and reflects all
     /// appends that were acknowledged before the call.
     public Position end(Source source) {
-        return new Bounds(this, feeds).end(source);
+        return events.bounds().end(source);
     }
 
     /// Finds the position from which to replay the events since a time. The server scans the source
@@ -400,7 +263,7 @@ public final class RidgelineClient implements AutoCloseable {
     ///   after the time, or else its end. The descendants of a partition with such an event are
     ///   replayed from their beginning
     public Position positionAt(Source source, Instant time) {
-        return new Bounds(this, feeds).positionAt(source, time);
+        return events.bounds().positionAt(source, time);
     }
 
     /// Finds an event by its id in all partitions. Fails with [ErrorCode#INVALID_REQUEST] if it
@@ -408,7 +271,7 @@ public final class RidgelineClient implements AutoCloseable {
     ///
     /// @param id the id of the event
     public Optional<RecordedEvent> get(UUID id) {
-        return await(getAsync(id, ""));
+        return events.get(id, "");
     }
 
     /// Finds an event by its id and partition key, which is cheaper than searching all partitions.
@@ -417,27 +280,7 @@ public final class RidgelineClient implements AutoCloseable {
     /// @param partitionKey the partition key of the event, which is the name of its stream by
     ///   default
     public Optional<RecordedEvent> get(UUID id, String partitionKey) {
-        return await(getAsync(id, partitionKey));
-    }
-
-    /// Finds an event by its id without blocking.
-    ///
-    /// @param id the id of the event
-    /// @param partitionKey the partition key of the event; empty to search all partitions
-    /// @return completes on the client's own thread, so dependent actions must not block; fails
-    ///   with a [RidgelineException]
-    public CompletableFuture<Optional<RecordedEvent>> getAsync(UUID id, String partitionKey) {
-        return lookup.find(id, partitionKey)
-                .handle((found, failed) -> {
-                    if (failed != null) {
-                        throw RidgelineException.translate(failed);
-                    }
-                    return found.map(event -> {
-                        feeds.session().noteOrdinal(event.getOrdinal());
-                        byte[] bytes = event.toByteArray();
-                        return new RecordedEvent(bytes, 0, bytes.length);
-                    });
-                });
+        return events.get(id, partitionKey);
     }
 
     /// Lists streams, page by page. Needs the role `operator` or `admin`.
@@ -449,89 +292,32 @@ public final class RidgelineClient implements AutoCloseable {
     /// @param pageToken [StreamPage#nextPageToken] of the previous page; empty for the first one
     /// @param limit the maximum number of streams in the page, 1 to 1,000
     public StreamPage streams(String prefix, String pageToken, int limit) {
-        ListStreamsRequest request =
-                ListStreamsRequest.newBuilder()
-                        .setPrefix(Utf8.checked(prefix))
-                        .setLimit(limit)
-                        .build();
-        return new StreamLister(this::listStreams, request).page(pageToken);
-    }
-
-    /// {@return the streams that have a tombstone and never had an event, which [#streams] does not
-    /// list} The nodes read all their logs for this. Needs the role `operator` or `admin`.
-    public List<Source.OneStream> unwrittenTombstones() {
-        return StreamLister.unwrittenTombstones(this::listStreams);
-    }
-
-    /// Looks up a stream whose partition key is its name, without a search. Needs the role
-    /// `operator` or `admin`.
-    ///
-    /// @param name the whole name of the stream
-    /// @return the summary of the stream; empty if there is none
-    public Optional<StreamPage.Summary> stream(String name) {
-        ListStreamsRequest request =
-                ListStreamsRequest.newBuilder()
-                        .setPrefix(Utf8.checked(name))
-                        .setWholeName(true)
-                        .build();
-        return StreamLister.pageOf(listStreams(request).getStreamsList(), "").streams().stream()
-                .filter(found -> found.stream().equals(name) && found.partitionKey().equals(name))
-                .findFirst();
-    }
-
-    private ListStreamsResponse listStreams(ListStreamsRequest request) {
-        if (nodes.map().partitions().isEmpty()) {
-            // Learns the other nodes, in case a replica of this one cannot be read.
-            partitions();
-        }
-        return await(unaryCalls.askAny(AdminGrpc.getListStreamsMethod(), request));
-    }
-
-    /// {@return the numbers of all partitions of the cluster, including those that have ended}
-    public SortedSet<Integer> partitions() {
-        return lineage().partitions();
+        return new StreamListing(feeds).page(prefix, pageToken, limit);
     }
 
     /// {@return all partitions, with the splits and merges that the answering node knows}
     public Lineage lineage() {
-        return await(refresher.fetch().thenApply(ClusterMap::lineage));
-    }
-
-    /// {@return the state of the first node that answers, and of the cluster as it sees it}
-    public NodeStatus status() {
-        GetStatusResponse status =
-                await(
-                        unaryCalls.call(
-                                AdminGrpc.getGetStatusMethod(),
-                                GetStatusRequest.getDefaultInstance(),
-                                NodeSelector.any(nodes)));
-        nodes.learn(status);
-        return NodeStatus.of(status);
-    }
-
-    /// {@return the calls that report the state of the cluster to operators}
-    public Monitoring monitoring() {
-        return new Monitoring(unaryCalls);
+        return events.bounds().lineage();
     }
 
     /// {@return the commands for the retention rules, by which the cluster deletes old events}
     public Retention retention() {
-        return new Retention(unaryCalls, nodes);
+        return new Retention(feeds.unaryCalls(), feeds.nodes());
     }
 
     /// {@return the commands that list, cancel, fire and resume pending timers}
     public Timers timers() {
-        return new Timers(unaryCalls);
+        return new Timers(feeds.unaryCalls());
     }
 
     /// {@return the commands that erase the content of events for good}
     public Erasures erasures() {
-        return new Erasures(unaryCalls);
+        return new Erasures(feeds.unaryCalls());
     }
 
     /// {@return the schema registry}
     public Schemas schemas() {
-        return new Schemas(unaryCalls, nodes);
+        return new Schemas(feeds.unaryCalls(), feeds.nodes());
     }
 
     /// {@return a builder that configures, creates or joins a consumer group, or waits for it} Does
@@ -552,172 +338,24 @@ public final class RidgelineClient implements AutoCloseable {
 
     /// {@return the commands that list and manage consumer groups}
     public Groups groups() {
-        return new Groups(unaryCalls, nodes);
-    }
-
-    /// {@return the commands that manage the users of the cluster}
-    public Users users() {
-        return new Users(unaryCalls, nodes);
-    }
-
-    /// {@return the calls for backup and restore}
-    public Backups backups() {
-        return new Backups(unaryCalls, nodes);
-    }
-
-    /// {@return the commands that change, upgrade and repair the cluster}
-    public Operations operations() {
-        return operations;
+        return new Groups(feeds.unaryCalls(), feeds.nodes());
     }
 
     /// Reports the appends, reads and handlers of this client to an observer, from now on.
     /// `io.ridgeline.client.micrometer.ClientMetrics` has one for Micrometer.
     public void observe(ClientObserver observer) {
-        options.observers().add(observer);
+        feeds.options().observers().add(observer);
     }
 
-    /// Sets the clock from which aggregates and decisions take the creation time of events that
-    /// have none. The default is the system clock. Timeouts do not depend on it.
-    public void useClock(InstantSource source) {
-        clock = Objects.requireNonNull(source, "source");
-    }
-
-    /// Moves this client to a new cluster at the same addresses, such as the empty store of the
-    /// next test. Without it, a client refuses every cluster but its first one.
-    ///
-    /// It stops all handlers, waits for the running ones, and runs `replaceCluster`. Then it fails
-    /// the appends in flight, and forgets the events that it has seen and the states that its
-    /// [Aggregates] have cached. Subscriptions begin again at the first event. Members of groups
-    /// join again, and create their groups as they did at first. Projections empty their tables.
-    /// Blocks until then. Do not call it from a handler, or from two threads at once.
-    ///
-    /// @param replaceCluster ends the old cluster, and starts the new one
-    /// @throws IllegalStateException if a handler does not end within the client's timeout; the
-    ///   action has not run then, and subscriptions that were stopped have failed
-    /// @throws RidgelineException if the new cluster does not answer, or refuses a member
-    public void startAfresh(Runnable replaceCluster) {
-        boolean isNew = false;
-        List<FreshStartListener> listeners = List.copyOf(freshStartListeners);
-        try {
-            listeners.forEach(FreshStartListener::beforeFreshStart);
-            feeds.receivers().leaveCluster(options.timeout());
-            replaceCluster.run();
-            await(CompletableFuture.runAsync(this::forgetCluster, group.next()));
-            isNew = true;
-            ClusterMap unused = await(refresher.fetch());
-        } catch (TimeoutException e) {
-            throw new IllegalStateException(
-                    "%s has not ended within %d ms, and could write to the new cluster"
-                            .formatted(e.getMessage(), options.timeout().toMillis()),
-                    e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw RidgelineException.of(INTERRUPTED);
-        } finally {
-            try {
-                feeds.receivers().joinCluster(isNew);
-            } finally {
-                for (FreshStartListener listener : listeners) {
-                    listener.afterFreshStart(isNew);
-                }
-            }
-        }
-    }
-
-    /// Adds a listener that is called before and after each [#startAfresh].
-    ///
-    /// @return an action that removes the listener
-    public Runnable onFreshStart(FreshStartListener listener) {
-        freshStartListeners.add(listener);
-        return () -> freshStartListeners.remove(listener);
-    }
-
-    private void forgetCluster() {
-        dispatcher.failAll("the cluster was replaced");
-        cluster.forget();
-        feeds.session().clear();
-        refresher.reset();
-        restarts.incrementAndGet();
-    }
-
-    /// {@return whether this client is closed}
-    public boolean isClosed() {
-        return nodes.isClosed();
-    }
-
-    int restarts() {
-        return restarts.get();
-    }
-
-    /// {@return a count that rises whenever stored events may have been replaced} That takes a
-    /// restore or a last-resort repair, which ends connections, or begins a new history.
-    int interruptions() {
-        return (disconnects.count() + feeds.session().historyChanges()) & Integer.MAX_VALUE;
-    }
-
-    TurnLocks<String> decisionTurns() {
-        return decisionTurns;
-    }
-
-    Instant now() {
-        return clock.instant();
-    }
-
-    /// {@return the number of appends that are queued or unanswered}
-    public int appendsInFlight() {
-        return appends.count();
-    }
-
-    ClientObserver observers() {
-        return options.observers();
-    }
-
-    MetadataSource metadata() {
-        return metadata;
-    }
-
-    boolean correlates() {
-        return options.correlates();
-    }
-
-    static <T> T await(CompletableFuture<T> result) {
-        return RidgelineException.await(result, INTERRUPTED);
-    }
-
-    AppendQueue appends() {
-        return appends;
-    }
-
-    /// {@return the highest ordinal that this client has written or read; 0 for none}
-    long highestOrdinal() {
-        return feeds.session().ordinal();
-    }
-
-    Duration timeout() {
-        return options.timeout();
-    }
-
-    /// {@return the id of the cluster; null before the first answer}
-    @Nullable UUID clusterId() {
-        return cluster.id();
+    EventCalls events() {
+        return events;
     }
 
     /// Closes the client: appends in flight fail with [ErrorCode#CANCELLED], and reads and
     /// subscriptions end. Returns when the client's thread has ended.
     @Override
     public void close() {
-        dispatcher.close();
-        nodes.close();
-        refresher.close();
-        for (Node node : nodes.all()) {
-            try {
-                node.channel.awaitTermination(1, TimeUnit.SECONDS);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                break;
-            }
-        }
-        group.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(2_000);
+        connection.close();
     }
 
     /// Builds a client.
@@ -900,9 +538,7 @@ public final class RidgelineClient implements AutoCloseable {
             ClusterIdentity cluster = new ClusterIdentity();
             boolean always = failFast;
             boolean atFirst = failFastAtFirst;
-            return new RidgelineClient(
-                    servers,
-                    cluster,
+            ClientOptions options =
                     new ClientOptions(
                             timeout,
                             readTimeout,
@@ -912,7 +548,9 @@ public final class RidgelineClient implements AutoCloseable {
                             userAgent,
                             ConnectionSecurity.of(tls, authority, trusted, certificate, key, token),
                             correlates,
-                            new Observers()),
+                            new Observers());
+            return new RidgelineClient(
+                    new ClusterConnection(servers, cluster, options),
                     new MetadataSource(provider, Set.copyOf(propagated)));
         }
     }

@@ -36,6 +36,10 @@ public abstract sealed class RidgelineException extends RuntimeException
                 RefusedException,
                 IndeterminateException,
                 ServerFaultException {
+    /// The failure of a wait that was interrupted.
+    static final Failure INTERRUPTED =
+            Failure.of(ErrorCode.CANCELLED, Outcome.NOTHING_HAPPENED, "interrupted while waiting");
+
     private final Failure failure;
 
     RidgelineException(Failure failure) {
@@ -122,6 +126,11 @@ public abstract sealed class RidgelineException extends RuntimeException
             Thread.currentThread().interrupt();
             throw of(interrupted);
         }
+    }
+
+    /// Waits for a call that has no effect if the wait is interrupted.
+    static <T> T await(CompletableFuture<T> result) {
+        return await(result, INTERRUPTED);
     }
 
     Failure failure() {

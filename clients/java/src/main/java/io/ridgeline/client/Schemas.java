@@ -83,7 +83,7 @@ public final class Schemas {
     /// or throws the exception, that [#register(String, int, SchemaDefinition)] would.
     public Registration check(String type, int schemaId, SchemaDefinition definition) {
         return registration(
-                RidgelineClient.await(
+                RidgelineException.await(
                         calls.askAny(
                                 SchemaRegistryGrpc.getRegisterSchemaMethod(),
                                 request(type, schemaId, definition).setDryRun(true).build())));
@@ -182,7 +182,7 @@ public final class Schemas {
     }
 
     private ListSchemasResponse ask(String type, int schemaId) {
-        return RidgelineClient.await(
+        return RidgelineException.await(
                 calls.askAny(
                         SchemaRegistryGrpc.getListSchemasMethod(),
                         ListSchemasRequest.newBuilder()

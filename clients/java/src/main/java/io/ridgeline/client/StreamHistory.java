@@ -36,7 +36,7 @@ public final class StreamHistory implements Iterator<RecordedEvent> {
         INCLUDED
     }
 
-    private final RidgelineClient client;
+    private final EventCalls client;
     private final Source.OneStream source;
     private final Queue<RecordedEvent> page = new ArrayDeque<>();
     private long nextVersion;
@@ -57,7 +57,7 @@ public final class StreamHistory implements Iterator<RecordedEvent> {
     private boolean checksEnd = true;
     private boolean isLastPage;
 
-    StreamHistory(RidgelineClient client, Source.OneStream source) {
+    StreamHistory(EventCalls client, Source.OneStream source) {
         this.client = client;
         this.source = source;
     }

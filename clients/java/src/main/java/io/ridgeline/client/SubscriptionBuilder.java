@@ -13,7 +13,6 @@ import io.ridgeline.client.internal.Cursor;
 import io.ridgeline.client.internal.Feed;
 import io.ridgeline.client.internal.FeedFactory;
 import io.ridgeline.client.internal.OrderedPlace;
-import io.ridgeline.client.internal.PositionCodec;
 import io.ridgeline.client.internal.Utf8;
 import java.time.Instant;
 import java.util.List;
@@ -416,12 +415,12 @@ public final class SubscriptionBuilder {
             request.setStream(
                     seen.partitions().isEmpty()
                             ? stream.setFromVersion(next == null ? 0 : next)
-                            : stream.setAfter(PositionCodec.encode(seen)));
+                            : stream.setAfter(seen.toMessage()));
         } else if (source instanceof Source.OneKey one) {
             SubscribeRequest.KeySource.Builder key =
                     request.getKeyBuilder().setPartitionKey(one.partitionKey());
             if (!seen.partitions().isEmpty()) {
-                key.setAfter(PositionCodec.encode(seen));
+                key.setAfter(seen.toMessage());
             } else if (cursor.isAnchored()) {
                 key.setFromSequence(next == null ? 0 : next);
             } else {
@@ -431,7 +430,7 @@ public final class SubscriptionBuilder {
             PartitionSource.Builder partition =
                     PartitionSource.newBuilder().setPartition(one.partition());
             if (seen.partitions().containsKey(one.partition())) {
-                partition.setAfter(PositionCodec.encode(seen));
+                partition.setAfter(seen.toMessage());
             } else if (next != null) {
                 partition.setFromSequence(next);
             } else if (cursor.isAnchored()) {
@@ -447,16 +446,13 @@ public final class SubscriptionBuilder {
                             .setStart(order.start())
                             .setReportsTrimmed(reportsTrimmed || canReportTrims());
             if (!order.hasCheckpoint() && cursor.isAnchored()) {
-                all.setAfter(PositionCodec.encode(seen));
+                all.setAfter(seen.toMessage());
             } else if (!order.hasCheckpoint() && atEnd) {
                 all.setEnd(end);
             }
         } else {
             AllSource.Builder all = AllSource.newBuilder().setOrdered(false);
-            request.setAll(
-                    cursor.isAnchored()
-                            ? all.setAfter(PositionCodec.encode(seen))
-                            : all.setEnd(end));
+            request.setAll(cursor.isAnchored() ? all.setAfter(seen.toMessage()) : all.setEnd(end));
         }
         return request.build();
     }

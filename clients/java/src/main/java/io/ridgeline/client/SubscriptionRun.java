@@ -9,7 +9,6 @@ import io.ridgeline.client.internal.Cursor;
 import io.ridgeline.client.internal.FailureException;
 import io.ridgeline.client.internal.Feed;
 import io.ridgeline.client.internal.OrderedPlace;
-import io.ridgeline.client.internal.PositionCodec;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -159,14 +158,14 @@ final class SubscriptionRun {
         }
         return switch (frame.getFrameCase()) {
             case CHECKPOINT -> {
-                cursor.accept(PositionCodec.decode(frame.getCheckpoint().getPosition()));
+                cursor.accept(Position.of(frame.getCheckpoint().getPosition()));
                 if (movesPosition()) {
                     handler.onCheckpoint(position);
                 }
                 yield true;
             }
             case CAUGHT_UP -> {
-                cursor.accept(PositionCodec.decode(frame.getCaughtUp().getPosition()));
+                cursor.accept(Position.of(frame.getCaughtUp().getPosition()));
                 if (movesPosition()) {
                     handler.onCaughtUp(position);
                 }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// Collects the loads and decisions of one run of a transaction's body, and turns them into one
 /// append for each partition key. For one thread.
 final class TransactionAttempt {
-    private final RidgelineClient client;
+    private final EventCalls client;
     private final @Nullable CommandId id;
     private final TransactionTurns turns;
     private final Thread thread = Thread.currentThread();
@@ -34,6 +34,9 @@ final class TransactionAttempt {
     private AddedMetadata metadata;
     private Source.@Nullable OneStream firstLoad;
     private boolean isOpen = true;
+
+    /// @param isRepeat whether the events were stored before
+    record Committed(List<RecordedEvent> events, boolean isRepeat) {}
 
     private record NewEvent(
             Source.OneStream stream, EventData data, RecordedEvent unsent, AddedMetadata own) {}
@@ -85,7 +88,7 @@ final class TransactionAttempt {
 
     /// @param metadata that of the provider and the cause
     TransactionAttempt(
-            RidgelineClient client,
+            EventCalls client,
             @Nullable CommandId id,
             TransactionTurns turns,
             AddedMetadata metadata) {
@@ -118,7 +121,9 @@ final class TransactionAttempt {
                     ids == null
                             ? decidedEvent
                             : decidedEvent.withId(ids.apply(events.size() + added.size()));
-            EventData timed = AppendedEvents.timed(own.orElse(metadata).addTo(event), client.now());
+            EventData timed =
+                    AppendedEvents.timed(
+                            event.adding(own.orElse(metadata)), client.connection().now());
             RecordedEvent unsent = AppendedEvents.unsent(stream, timed, version++);
             state = aggregates.evolve().apply(state, unsent);
             added.add(new NewEvent(stream, timed, unsent, own));
@@ -185,7 +190,7 @@ final class TransactionAttempt {
                 AddedMetadata.of(fields, Set.of()).orElse(metadata).orElse(Correlation.current());
     }
 
-    private void requireUsable(RidgelineClient owner) {
+    private void requireUsable(EventCalls owner) {
         if (Thread.currentThread() != thread || !isOpen) {
             throw new IllegalStateException(
                     "a transaction can be used only in its body, and on the thread of the body");
@@ -224,14 +229,14 @@ final class TransactionAttempt {
     }
 
     /// Sends the events and timers. Call it once.
-    CommandTransaction.Result commit() {
+    Committed commit() {
         IntFunction<UUID> ids = ids();
         List<UUID> order = new ArrayList<>();
         Set<String> keys = new HashSet<>();
         for (NewEvent event : events) {
             order.add(event.data.id());
             Append append =
-                    appendTo(event.stream).event(event.own.orElse(metadata).addTo(event.data));
+                    appendTo(event.stream).event(event.data.adding(event.own.orElse(metadata)));
             if (keys.add(event.stream.partitionKey())) {
                 // Nodes check this only for the stream of a key's first event.
                 append.expectRevision(Objects.requireNonNull(revisions.get(event.stream)));
@@ -259,8 +264,7 @@ final class TransactionAttempt {
         if (!isRepeat) {
             loaded.values().forEach(aggregate -> aggregate.cache(stored));
         }
-        return new CommandTransaction.Result(
-                stored, AppendedEvents.positionOf(client, stored), isRepeat);
+        return new Committed(stored, isRepeat);
     }
 
     private Append appendTo(Source.OneStream stream) {

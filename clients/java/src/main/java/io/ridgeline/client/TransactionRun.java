@@ -10,39 +10,25 @@ import org.jspecify.annotations.Nullable;
 /// Runs the body of a [CommandTransaction] until it commits, is refused, or turns out to be a
 /// repeat.
 final class TransactionRun {
-    private static final ThreadLocal<Boolean> IS_RUNNING = ThreadLocal.withInitial(() -> false);
-
     /// A body that names other aggregates each time could miss turns for ever.
     private static final int RESTARTS_MAX = 3;
 
     private static final ConflictRetries RETRIES = ConflictRetries.DEFAULT;
 
-    private final RidgelineClient client;
+    private final EventCalls client;
     private final @Nullable CommandId id;
     private final Consumer<CommandTransaction> body;
 
-    TransactionRun(
-            RidgelineClient client, @Nullable CommandId id, Consumer<CommandTransaction> body) {
+    TransactionRun(EventCalls client, @Nullable CommandId id, Consumer<CommandTransaction> body) {
         this.client = client;
         this.id = id;
         this.body = body;
     }
 
-    static boolean isRunning() {
-        return IS_RUNNING.get();
-    }
-
-    static void requireNone() {
-        if (isRunning()) {
-            throw new IllegalStateException(
-                    "a command inside a transaction would commit by itself, and again at each attempt; call execute on the transaction instead");
-        }
-    }
-
     CommandTransaction.Result run() {
-        requireNone();
+        TransactionScope.requireNone();
         AddedMetadata metadata = client.metadata().forCommand(AddedMetadata.NONE);
-        try (TransactionTurns turns = new TransactionTurns(client.timeout())) {
+        try (TransactionTurns turns = new TransactionTurns(client.connection().timeout())) {
             int restarts = 0;
             for (int count = 1; ; turns.takeAll()) {
                 TransactionAttempt attempt = new TransactionAttempt(client, id, turns, metadata);
@@ -67,7 +53,7 @@ final class TransactionRun {
     }
 
     private @Nullable RuntimeException runBody(TransactionAttempt attempt) {
-        IS_RUNNING.set(true);
+        TransactionScope.setRunning(true);
         try {
             body.accept(new CommandTransaction(attempt));
             return null;
@@ -76,7 +62,7 @@ final class TransactionRun {
         } catch (RuntimeException e) {
             return e;
         } finally {
-            IS_RUNNING.set(false);
+            TransactionScope.setRunning(false);
             attempt.close();
         }
     }
@@ -84,15 +70,14 @@ final class TransactionRun {
     private CommandTransaction.Result commit(TransactionAttempt attempt) {
         IntFunction<UUID> ids = attempt.ids();
         if (ids == null) {
-            CommandTransaction.Result result = attempt.commit();
             // The client itself may have sent the append twice.
-            return new CommandTransaction.Result(result.events(), result.position(), false);
+            return resultOf(attempt.commit().events(), false);
         }
         // Ids are unique only within a key, and an earlier attempt may have begun with any other.
         // One
         // that is still under way either has the same first event as this one, or will conflict.
         boolean isRepeat =
-                client.get(ids.apply(0)).isPresent()
+                client.get(ids.apply(0), "").isPresent()
                         || isTakenUnseen(
                                 attempt.streams().stream()
                                         .limit(1)
@@ -101,15 +86,15 @@ final class TransactionRun {
                                 ids);
         if (!isRepeat) {
             try {
-                CommandTransaction.Result result = attempt.commit();
+                TransactionAttempt.Committed result = attempt.commit();
                 if (!result.isRepeat()) {
-                    return result;
+                    return resultOf(result.events(), false);
                 }
             } catch (EventIdConflictException e) {
                 // An earlier attempt has taken effect with other events.
             }
         }
-        return repeatOf(CommandId.storedEvents(client, ids, ""));
+        return resultOf(CommandId.storedEvents(client, ids, ""), true);
     }
 
     /// A repeat decides on later states than the first attempt, and may find nothing to do.
@@ -119,7 +104,7 @@ final class TransactionRun {
         if (ids != null) {
             List<RecordedEvent> stored = CommandId.storedEvents(client, ids, "");
             if (!stored.isEmpty() || isTakenUnseen(attempt.streams().stream(), ids)) {
-                return repeatOf(stored);
+                return resultOf(stored, true);
             }
         }
         if (refusal != null) {
@@ -134,8 +119,8 @@ final class TransactionRun {
                 && streams.anyMatch(stream -> id.isTakenUnseen(client, stream, ids.apply(0)));
     }
 
-    private CommandTransaction.Result repeatOf(List<RecordedEvent> stored) {
+    private CommandTransaction.Result resultOf(List<RecordedEvent> stored, boolean isRepeat) {
         return new CommandTransaction.Result(
-                stored, AppendedEvents.positionOf(client, stored), true);
+                stored, AppendedEvents.positionOf(client, stored), isRepeat);
     }
 }

@@ -19,8 +19,8 @@ public final class Trim {
     private final Append request;
     private final io.ridgeline.api.v1.Trim.Builder message = io.ridgeline.api.v1.Trim.newBuilder();
 
-    Trim(RidgelineClient client, String stream) {
-        request = client.append(stream);
+    Trim(Append request, String stream) {
+        this.request = request;
         message.setStream(stream).setId(Ids.encode(EventIds.next()));
     }
 

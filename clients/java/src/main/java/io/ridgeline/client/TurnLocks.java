@@ -32,7 +32,7 @@ final class TurnLocks<K> {
     /// {@return the exception for a wait that was interrupted} Keeps the thread's interrupt status.
     static RidgelineException interrupted() {
         Thread.currentThread().interrupt();
-        return RidgelineException.of(RidgelineClient.INTERRUPTED);
+        return RidgelineException.of(RidgelineException.INTERRUPTED);
     }
 
     /// One command's place in the lines of its keys. For one thread.

@@ -11,7 +11,7 @@ final class WholeErasure {
 
     /// {@return the version after the last whole erasure of a placeholder's stream; 0 if there is
     /// none} Blocks.
-    static long endOf(RidgelineClient client, RecordedEvent placeholder) {
+    static long endOf(EventCalls client, RecordedEvent placeholder) {
         String key = placeholder.partitionKey();
         long first = -1;
         long end = 0;
@@ -29,7 +29,7 @@ final class WholeErasure {
         return end;
     }
 
-    private static ErasedVersions noticedBefore(RidgelineClient client, RecordedEvent event) {
+    private static ErasedVersions noticedBefore(EventCalls client, RecordedEvent event) {
         ErasedVersions versions = new ErasedVersions();
         Source notices =
                 Source.stream(ReservedNames.NOTICE_PREFIX + event.stream(), event.partitionKey());

@@ -31,15 +31,16 @@
 /// | append one transaction | [Append] | [EventData], [TimerChange], [Expect], [EventIds], [EventKey], [StreamVersions] |
 /// | append to several partition keys at once | [AppendAcross] | [TransactionTag], [WholeTransactions] |
 /// | import many events | [Appender] |  |
-/// | read and list streams | [Read] | [EventIterator], [StreamHistory], [StreamRange], [StreamPage] |
-/// | keep a read model in another kind of database | [RangeHandler] | [FreshStartListener] |
+/// | read and list streams | [Read] | [EventIterator], [StreamHistory], [StreamRange], [StreamPage], [Lineage] |
+/// | keep a read model in another kind of database | [RangeHandler] |  |
 /// | query one partition key | [PartitionKey] | [QueryResult], [KeyOffsets] |
 /// | pass events on to other systems | [CloudEvents] |  |
 ///
-/// ## For operators
+/// ## For the upkeep of data
 ///
 /// The `ridgeline` command and the console offer these operations without code. Most of these calls
-/// need a role beyond `writer`.
+/// need a role beyond `writer`. Operations on the cluster itself are in the library
+/// `ridgeline-admin`.
 ///
 /// | task | start at | also uses |
 /// | --- | --- | --- |
@@ -48,10 +49,6 @@
 /// | list, cancel, fire and resume timers | [Timers] | [PendingTimer], [TimerListing] |
 /// | erase personal data | [Erasures] | [Erase], [EraseResult], [ErasureReceipt] |
 /// | register schemas | [Schemas] | [SchemaDefinition], [Compatibility] |
-/// | watch the cluster | [Monitoring] | [NodeStatus], [ClusterHealth], [Lineage] |
-/// | change, upgrade and repair the cluster | [Operations] | [LayoutChange], [LayoutPlan], [LayoutStatus], [ReplicaAction], [UpgradeStatus], [PartitionReport], [QuorumRecovery], [RecoveryPlan] |
-/// | back up and restore | [Backups] |  |
-/// | manage users | [Users] |  |
 ///
 /// ## Compatibility
 ///

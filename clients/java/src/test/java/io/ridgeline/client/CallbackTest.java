@@ -106,7 +106,7 @@ class CallbackTest {
                         CompletableFuture.failedFuture(new IllegalStateException("a user's bug")),
                 (append, failure) ->
                         CompletableFuture.completedFuture(
-                                List.of(append.client().append("without events"))));
+                                List.of(new Append(append.connection(), "without events"))));
     }
 
     @ParameterizedTest
@@ -132,7 +132,8 @@ class CallbackTest {
                         });
         assertThatThrownBy(() -> appended.get(30, TimeUnit.SECONDS)).hasCause(bug);
         CompletableFuture<Optional<RecordedEvent>> found =
-                client.getAsync(UUID.randomUUID(), "")
+                ClusterCalls.of(client)
+                        .getAsync(UUID.randomUUID(), "")
                         .thenApply(event -> {
                             throw bug;
                         });

@@ -263,7 +263,7 @@ class ClusterOrderTest {
                             .readTimeout(Duration.ofSeconds(2))
                             .build()) {
                 // Connecting must not count towards the short timeout.
-                hasty.partitions();
+                hasty.lineage();
                 assertFails(
                         ErrorCode.QUORUM_UNAVAILABLE,
                         () -> hasty.read(Source.all()).ordered().first());

@@ -69,7 +69,7 @@ class FailoverTest {
             assertThat(versions).isSorted().doesNotHaveDuplicates();
         }
         assertThat(client.read(Source.stream("a")).stream()).hasSize(31);
-        assertThat(client.status().node()).isEqualTo("n2");
+        assertThat(ClusterCalls.of(client).status().getNode()).isEqualTo("n2");
     }
 
     @Test

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// The package's Javadoc divides its classes into those for applications and those for operators.
+/// The package's Javadoc divides its classes by their tasks.
 class PackageOverviewTest {
     private static final Path SOURCES = Path.of("src/main/java/io/ridgeline/client");
 
@@ -19,7 +19,8 @@ class PackageOverviewTest {
         List<String> links = new ArrayList<>();
         try (Stream<Path> files = Files.list(SOURCES)) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
-                if (Files.readString(file).contains("\npublic ")) {
+                String source = Files.readString(file);
+                if (source.contains("\npublic ") && !source.contains("\n/// @hidden")) {
                     links.add("[" + file.getFileName().toString().replace(".java", "]"));
                 }
             }

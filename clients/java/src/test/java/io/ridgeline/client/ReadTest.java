@@ -195,17 +195,6 @@ class ReadTest {
     }
 
     @Test
-    void theStatusDescribesTheNode() {
-        NodeStatus status = client.status();
-        assertThat(status.node()).isEqualTo("n1");
-        assertThat(status.partitions()).hasSize(InMemoryEventStore.PARTITIONS);
-        assertThat(status.partitions().get(InMemoryEventStore.partitionOf("b")).watermark())
-                .isEqualTo(2);
-        assertThat(status.members().get(0).clientAddress()).isEqualTo(server.address());
-        assertThat(status.members().get(0).protocol()).contains(new NodeStatus.Protocol(1, 2, 2));
-    }
-
-    @Test
     void aGapInTheEventsIsDetected() {
         List<String> lines = new ArrayList<>();
         Cursor cursor =
@@ -251,7 +240,7 @@ class ReadTest {
             assertThatThrownBy(() -> hasty.read(Source.stream("a")).iterator().hasNext())
                     .isInstanceOf(RefusedException.class)
                     .hasMessageContaining("cannot reach");
-            assertThatThrownBy(hasty::status)
+            assertThatThrownBy(hasty::lineage)
                     .isInstanceOf(RefusedException.class)
                     .hasMessageContaining("cannot reach");
         }

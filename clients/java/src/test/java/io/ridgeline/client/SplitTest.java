@@ -116,7 +116,7 @@ class SplitTest {
     @Test
     void aReadWithAnOldMapKeepsTheOrderOfEachStream() {
         appendRound();
-        client.partitions();
+        client.lineage().partitions();
         changeThreeTimes();
         assertVersions(readAll(Position.START), 0, 3);
     }
@@ -164,7 +164,7 @@ class SplitTest {
 
     @Test
     void aSubscriptionFromTheEndGetsNoOldEventsOfChildrenThatTheClientDidNotKnow() {
-        client.partitions();
+        client.lineage().partitions();
         changeThreeTimes();
         try (Subscription subscription =
                 client.subscribe(Source.all()).unordered().fromEnd().start(recorder)) {
@@ -197,7 +197,7 @@ class SplitTest {
     void aNodeThatDoesNotKnowAChildYetIsAskedAgain() {
         store.split(0);
         appendRound();
-        client.partitions();
+        client.lineage().partitions();
         servers.forEach(it -> it.unreadable(4, ErrorCode.NOT_FOUND));
         CompletableFuture<Long> child =
                 CompletableFuture.supplyAsync(
@@ -289,7 +289,7 @@ class SplitTest {
         int child = client.append(stream).event("T", "{}").send().partition();
         assertThat(client.read(Source.stream(stream)).atLeast(Position.START).stream()).hasSize(2);
         servers.get(0).thawRouting();
-        await().atMost(PATIENCE).until(() -> client.partitions().contains(child));
+        await().atMost(PATIENCE).until(() -> client.lineage().partitions().contains(child));
         assertThat(client.read(Source.stream(stream)).atLeast(Position.START).stream()).hasSize(2);
 
         assertThat(servers.get(0).requiredPositions())
@@ -303,7 +303,7 @@ class SplitTest {
     @Test
     void aLookupSearchesChildrenThatTheClientDidNotKnow() {
         String stream = streamIn(0);
-        client.partitions();
+        client.lineage().partitions();
         store.split(0);
         try (RidgelineClient writer = RidgelineClient.connect(servers.get(0).address())) {
             UUID id = writer.append(stream).event("T", "{}").send().eventIds().get(0);

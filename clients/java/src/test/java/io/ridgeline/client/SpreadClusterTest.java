@@ -430,7 +430,7 @@ class SpreadClusterTest {
 
         @Test
         void isListedEvenIfTheNodeHasNoReplica() {
-            assertThat(client.partitions()).containsExactly(0, 1, 2, 3);
+            assertThat(client.lineage().partitions()).containsExactly(0, 1, 2, 3);
         }
 
         @Test

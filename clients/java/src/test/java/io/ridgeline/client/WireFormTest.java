@@ -12,7 +12,6 @@ import io.ridgeline.api.v1.NewEvent;
 import io.ridgeline.api.v1.StreamCondition;
 import io.ridgeline.api.v1.Tag;
 import io.ridgeline.client.internal.EncodedAppend;
-import io.ridgeline.client.internal.PositionCodec;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -294,7 +293,7 @@ class WireFormTest {
             Position position = Position.parse("0:0:-1,3:1:41,4294967295:0:9223372036854775807");
             assertThat(position.partitions()).hasSize(3);
             assertThat(Position.parse(position.toString())).isEqualTo(position);
-            assertThat(PositionCodec.decode(PositionCodec.encode(position))).isEqualTo(position);
+            assertThat(Position.of(position.toMessage())).isEqualTo(position);
             assertThat(Position.parse("")).isEqualTo(Position.START);
         }
 

@@ -3,7 +3,7 @@ package io.ridgeline.kafka;
 import static io.ridgeline.kafka.Settings.require;
 
 import io.ridgeline.client.RidgelineClient;
-import io.ridgeline.client.internal.ConnectionSecurity;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -36,19 +36,26 @@ final class SettingsCheck {
         problems.check(Settings.TOKEN, settings::token);
         problems.check(
                 Settings.TLS_CA,
-                () ->
-                        ConnectionSecurity.of(
-                                true, settings.file(Settings.TLS_CA), List.of(), null, null, null));
+                () -> {
+                    Path authority = settings.file(Settings.TLS_CA);
+                    if (authority != null) {
+                        loadCertificates(RidgelineClient.builder().tls(authority));
+                    }
+                });
         problems.check(
                 Settings.TLS_CERTIFICATE,
-                () ->
-                        ConnectionSecurity.of(
-                                true,
-                                null,
-                                List.of(),
-                                settings.file(Settings.TLS_CERTIFICATE),
-                                settings.keyFile(),
-                                null));
+                () -> {
+                    Path certificate = settings.file(Settings.TLS_CERTIFICATE);
+                    Path key = settings.keyFile();
+                    if (certificate != null && key != null) {
+                        loadCertificates(RidgelineClient.builder().certificate(certificate, key));
+                    }
+                });
+    }
+
+    /// A client loads its certificates when it is built, and connects only for its first call.
+    private static void loadCertificates(RidgelineClient.Builder client) {
+        client.servers("localhost:8080").build().close();
     }
 
     private static void checkEvents(Settings settings, ValidationErrors problems) {

@@ -1,7 +1,8 @@
 package io.ridgeline.pekko;
 
 import com.typesafe.config.ConfigFactory;
-import io.ridgeline.client.LayoutChange;
+import io.ridgeline.admin.Admin;
+import io.ridgeline.admin.LayoutChange;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
 import java.io.IOException;
@@ -25,7 +26,8 @@ import org.apache.pekko.persistence.query.PersistenceQuery;
 import org.apache.pekko.persistence.query.Sequence;
 import org.apache.pekko.stream.javadsl.Sink;
 
-/// The application that `integration-tests/compatibility/data/record` runs with the adapter of a release.
+/// The application that `integration-tests/compatibility/data/record` runs with the adapter of a
+/// release.
 final class StoredDataWriter implements AutoCloseable {
     private static final String CONTEXT = "pekko";
     private static final String TAG = "red";
@@ -116,7 +118,7 @@ final class StoredDataWriter implements AutoCloseable {
                 RidgelineClient client = RidgelineClient.connect(arguments[0])) {
             List.of("a", "b", Command.SNAPSHOT, "c", Command.REJECT, "d").forEach(application::ask);
             int parent = client.end(Source.key(CONTEXT)).partitions().firstKey();
-            client.operations().changeLayout(LayoutChange.split(parent));
+            Admin.of(client).changeLayout(LayoutChange.split(parent));
             // The subscription ends with the partition.
             client.subscribe(Source.partition(parent)).start(event -> {}).done().join();
             List.of("e", "f").forEach(application::ask);

@@ -2,7 +2,8 @@ package com.example.library;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ridgeline.client.NodeStatus;
+import io.ridgeline.admin.Admin;
+import io.ridgeline.admin.NodeStatus;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.spring.testcontainers.RidgelineContainer;
 import java.nio.file.Path;
@@ -65,7 +66,7 @@ class LibraryContainerIT {
             @Autowired RidgelineContainer container) {
         assertThat(loans.lend("emma", "alice")).isTrue();
         assertThat(loans.lend("emma", "bob")).isFalse();
-        assertThat(client.status().members())
+        assertThat(Admin.of(client).status().members())
                 .extracting(NodeStatus.Member::clientAddress)
                 .containsExactly(container.servers());
     }

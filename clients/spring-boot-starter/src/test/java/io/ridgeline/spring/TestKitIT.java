@@ -112,7 +112,7 @@ class TestKitIT {
         void getAContextAndAStoreOfTheirOwn(@Autowired RidgelineClient client, TestStore store) {
             client.append("a").event("A", "{}").send();
 
-            assertThat(client.partitions()).hasSize(2);
+            assertThat(client.lineage().partitions()).hasSize(2);
             assertThat(store.client().read(Source.all()).stream()).hasSize(1);
         }
     }

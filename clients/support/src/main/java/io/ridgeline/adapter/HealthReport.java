@@ -1,6 +1,7 @@
 package io.ridgeline.adapter;
 
-import io.ridgeline.client.NodeStatus;
+import io.ridgeline.api.v1.GetStatusResponse;
+import io.ridgeline.client.ClusterCalls;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.RidgelineException;
 import java.util.Map;
@@ -24,16 +25,16 @@ public record HealthReport(boolean up, Map<String, String> details) {
     /// no particular role.
     public static HealthReport of(RidgelineClient client) {
         try {
-            NodeStatus status = client.status();
+            GetStatusResponse status = ClusterCalls.of(client).status();
             return new HealthReport(
-                    status.ready(),
+                    status.getReady(),
                     Map.of(
                             "cluster",
-                            status.cluster(),
+                            status.getCluster(),
                             "node",
-                            status.node(),
+                            status.getNode(),
                             "version",
-                            status.version()));
+                            status.getVersion()));
         } catch (RidgelineException e) {
             return new HealthReport(
                     false, Map.of("code", e.code().name(), "error", e.getMessage()));

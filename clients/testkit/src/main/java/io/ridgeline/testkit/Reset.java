@@ -1,5 +1,6 @@
 package io.ridgeline.testkit;
 
+import io.ridgeline.client.ClientHooks;
 import io.ridgeline.client.RidgelineClient;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +30,8 @@ final class Reset {
             return;
         }
         try {
-            clients.get(0).startAfresh(() -> move(clients.subList(1, clients.size())));
+            ClientHooks.of(clients.get(0))
+                    .startAfresh(() -> move(clients.subList(1, clients.size())));
         } catch (RuntimeException e) {
             // For the clients further out, an exception means that the old store is still there.
             if (!isReplaced) {

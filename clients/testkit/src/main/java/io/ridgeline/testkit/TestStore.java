@@ -1,6 +1,7 @@
 package io.ridgeline.testkit;
 
 import io.ridgeline.client.AccessDeniedException;
+import io.ridgeline.client.ClientHooks;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.testkit.internal.Cluster;
 import io.ridgeline.testkit.internal.Hosts;
@@ -81,8 +82,8 @@ public final class TestStore implements AutoCloseable {
     ///
     /// @return the same client
     public RidgelineClient attach(RidgelineClient other) {
-        other.useClock(clock);
-        clients.removeIf(each -> each.isClosed() || each.equals(other));
+        ClientHooks.of(other).useClock(clock);
+        clients.removeIf(each -> ClientHooks.of(each).isClosed() || each.equals(other));
         clients.add(other);
         return other;
     }
@@ -223,7 +224,7 @@ public final class TestStore implements AutoCloseable {
             throw new IllegalStateException(
                     "cannot reset a store that keeps its events in " + cluster.folder());
         }
-        clients.removeIf(RidgelineClient::isClosed);
+        clients.removeIf(each -> ClientHooks.of(each).isClosed());
         new Reset(
                         () -> {
                             cluster.wipe();

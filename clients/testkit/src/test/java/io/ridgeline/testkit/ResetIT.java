@@ -207,7 +207,7 @@ class ResetIT {
 
         @RepeatedTest(2)
         void testsSeeTheEarlierEvents(RidgelineClient client, RepetitionInfo repetition) {
-            assertThat(client.partitions()).hasSize(2);
+            assertThat(client.lineage().partitions()).hasSize(2);
             assertThat(client.append("a").event("A", "{}").send().lastVersion())
                     .isEqualTo(repetition.getCurrentRepetition());
         }

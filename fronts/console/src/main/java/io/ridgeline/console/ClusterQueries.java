@@ -1,10 +1,11 @@
 package io.ridgeline.console;
 
+import io.ridgeline.admin.Admin;
 import io.ridgeline.admin.AuditText;
+import io.ridgeline.admin.Monitoring;
 import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.api.v1.ListAuditRecordsRequest;
 import io.ridgeline.api.v1.Subscriber;
-import io.ridgeline.client.Monitoring;
 import io.ridgeline.client.RidgelineClient;
 import java.util.Comparator;
 import java.util.List;
@@ -20,7 +21,7 @@ final class ClusterQueries {
     private ClusterQueries() {}
 
     static JsonFields nodes(RidgelineClient client) {
-        var answers = client.monitoring().nodes();
+        var answers = Admin.of(client).monitoring().nodes();
         return result(answers, answers.byNode().values().stream());
     }
 
@@ -29,7 +30,7 @@ final class ClusterQueries {
         return new JsonFields()
                 .put(
                         "items",
-                        client.status().members().stream()
+                        Admin.of(client).status().members().stream()
                                 .map(each ->
                                         new JsonFields()
                                                 .put("node", each.node())
@@ -39,7 +40,7 @@ final class ClusterQueries {
 
     /// {@return the subscribers that are furthest behind, and the number of all}
     static JsonFields subscribers(RidgelineClient client) {
-        var answers = client.monitoring().subscribers();
+        var answers = Admin.of(client).monitoring().subscribers();
         List<Subscriber> all = answers.byNode().values().stream().flatMap(List::stream).toList();
         Comparator<Subscriber> byDelay =
                 Comparator.comparingDouble(Subscriber::getStalledSeconds)
@@ -50,7 +51,8 @@ final class ClusterQueries {
 
     static JsonFields audit(RidgelineClient client, Parameters parameters) {
         var answers =
-                client.monitoring()
+                Admin.of(client)
+                        .monitoring()
                         .auditRecords(
                                 ListAuditRecordsRequest.newBuilder()
                                         .setUser(parameters.text("user"))

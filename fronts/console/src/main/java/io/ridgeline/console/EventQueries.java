@@ -4,6 +4,7 @@ import io.ridgeline.admin.Plurals;
 import io.ridgeline.admin.json.ClientJson;
 import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.api.forms.JsonText;
+import io.ridgeline.client.ClusterCalls;
 import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.EventIterator;
 import io.ridgeline.client.Read;
@@ -46,7 +47,7 @@ final class EventQueries {
         String prefix = parameters.text("prefix");
         String token = parameters.text("pageToken");
         Optional<StreamPage.Summary> exact =
-                prefix.isEmpty() ? Optional.empty() : client.stream(prefix);
+                prefix.isEmpty() ? Optional.empty() : ClusterCalls.of(client).stream(prefix);
         StreamPage page = client.streams(prefix, token, PAGE_ITEMS);
         Stream<StreamPage.Summary> others =
                 page.streams().stream()

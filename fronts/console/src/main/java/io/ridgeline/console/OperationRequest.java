@@ -1,8 +1,10 @@
 package io.ridgeline.console;
 
+import io.ridgeline.admin.Admin;
 import io.ridgeline.admin.GroupDeletion;
 import io.ridgeline.admin.GroupPause;
 import io.ridgeline.admin.GroupReset;
+import io.ridgeline.admin.LayoutChange;
 import io.ridgeline.admin.LayoutUpdate;
 import io.ridgeline.admin.OperationContext;
 import io.ridgeline.admin.OperationException;
@@ -13,6 +15,7 @@ import io.ridgeline.admin.ProcessRetry;
 import io.ridgeline.admin.QuorumChange;
 import io.ridgeline.admin.Recovery;
 import io.ridgeline.admin.Rejoin;
+import io.ridgeline.admin.ReplicaAction;
 import io.ridgeline.admin.ReplicaChange;
 import io.ridgeline.admin.Skip;
 import io.ridgeline.admin.TimerEnd;
@@ -22,10 +25,8 @@ import io.ridgeline.admin.Upgrade;
 import io.ridgeline.admin.Verification;
 import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.client.ErrorCode;
-import io.ridgeline.client.LayoutChange;
 import io.ridgeline.client.ParkedSelection;
 import io.ridgeline.client.Position;
-import io.ridgeline.client.ReplicaAction;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.RidgelineException;
 import java.util.ArrayList;
@@ -133,7 +134,7 @@ final class OperationRequest {
             }
             requireUnchanged(partitions.toString(), "the coordinators have changed");
         }
-        List<Integer> there = client.operations().health().coordinatedBy(node());
+        List<Integer> there = Admin.of(client).health().coordinatedBy(node());
         partitions.stream()
                 .filter(there::contains)
                 .forEach(each ->
@@ -188,7 +189,7 @@ final class OperationRequest {
 
     /// The token is the version of the layout at the dry run.
     private void changeLayout(LayoutChange change, Integer... parents) {
-        long version = dryRun ? client.operations().layout().version() : parameters.number("token");
+        long version = dryRun ? Admin.of(client).layout().version() : parameters.number("token");
         token = Long.toString(version);
         LayoutUpdate update =
                 LayoutUpdate.run(
@@ -205,7 +206,7 @@ final class OperationRequest {
 
     /// Moving a coordinator leaves the version of the layout alone, so the token names those, too.
     private void balance() {
-        long version = client.operations().layout().version();
+        long version = Admin.of(client).layout().version();
         LayoutUpdate plan =
                 LayoutUpdate.balance(new OperationContext(client, true), LayoutChange.balance());
         requireUnchanged(

@@ -1,10 +1,10 @@
 package io.ridgeline.console;
 
 import io.ridgeline.admin.PartitionNumbers;
-import io.ridgeline.admin.input.Timestamps;
 import io.ridgeline.api.forms.Ids;
 import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.GroupStart;
+import io.ridgeline.input.Timestamps;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;

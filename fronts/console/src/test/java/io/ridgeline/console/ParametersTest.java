@@ -3,7 +3,7 @@ package io.ridgeline.console;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import io.ridgeline.client.LayoutStatus;
+import io.ridgeline.admin.LayoutStatus;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.time.Instant;

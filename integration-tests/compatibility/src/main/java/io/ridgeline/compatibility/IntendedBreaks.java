@@ -3,8 +3,8 @@ package io.ridgeline.compatibility;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The list `integration-tests/compatibility/breaks`: the upgrade steps for the programs of the last release, and the
-/// breaks that each of them covers.
+/// The list `integration-tests/compatibility/breaks`: the upgrade steps for the programs of the
+/// last release, and the breaks that each of them covers.
 ///
 /// @param steps the texts that the changelog must have
 /// @param breaks the beginnings of the breaks, as they are reported

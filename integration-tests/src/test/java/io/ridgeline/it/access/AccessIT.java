@@ -28,6 +28,7 @@ import io.restassured.RestAssured;
 import io.restassured.config.RestAssuredConfig;
 import io.restassured.config.SSLConfig;
 import io.restassured.specification.RequestSpecification;
+import io.ridgeline.admin.Admin;
 import io.ridgeline.api.v1.AdminGrpc;
 import io.ridgeline.api.v1.AdminGrpc.AdminBlockingStub;
 import io.ridgeline.api.v1.AppendRequest;
@@ -310,7 +311,7 @@ class AccessIT {
                         .token(admin)
                         .failFast()
                         .build()) {
-            assertThatThrownBy(unknownAuthority::status)
+            assertThatThrownBy(Admin.of(unknownAuthority)::status)
                     .isInstanceOf(RidgelineException.class)
                     .hasMessageContaining("certificate is not from an authority");
         }
@@ -505,7 +506,7 @@ class AccessIT {
         try (RidgelineClient client =
                 client().certificate(certificates.clientCertificate(), certificates.clientKey())
                         .build()) {
-            assertThat(client.status().ready()).isTrue();
+            assertThat(Admin.of(client).status().ready()).isTrue();
             assertThatThrownBy(() -> client.append("mine").event("Happened", "{}").send())
                     .isInstanceOf(AccessDeniedException.class)
                     .hasMessageContaining("user backup");
@@ -530,7 +531,7 @@ class AccessIT {
                                         .tls(own.authority())
                                         .failFast()
                                         .build()) {
-                            assertThat(client.status().ready()).isTrue();
+                            assertThat(Admin.of(client).status().ready()).isTrue();
                         }
                         assertThat(
                                         RestAssured.given()

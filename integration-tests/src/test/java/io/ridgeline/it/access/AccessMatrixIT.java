@@ -25,6 +25,8 @@ import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import io.restassured.RestAssured;
 import io.restassured.specification.RequestSpecification;
+import io.ridgeline.admin.Admin;
+import io.ridgeline.admin.Users;
 import io.ridgeline.api.v1.AppendAcrossRequest;
 import io.ridgeline.api.v1.AppendInOrderRequest;
 import io.ridgeline.api.v1.AppendRequest;
@@ -58,7 +60,6 @@ import io.ridgeline.client.Position;
 import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
-import io.ridgeline.client.Users;
 import io.ridgeline.it.process.Cli;
 import io.ridgeline.it.process.Command;
 import io.ridgeline.it.process.Node;
@@ -223,7 +224,8 @@ class AccessMatrixIT {
                         isLimited,
                         Users.newToken());
         try (RidgelineClient client = client(admin)) {
-            client.users()
+            Admin.of(client)
+                    .users()
                     .add(
                             UserInfo.newBuilder()
                                     .setName(name(caller))
@@ -888,7 +890,7 @@ class AccessMatrixIT {
                                 "Authorization: Bearer " + reader.token());
                 RidgelineClient client = client(admin)) {
             Http.linesUntil(socket, "caught-up");
-            client.users().remove(name(reader));
+            Admin.of(client).users().remove(name(reader));
             assertThat(Http.linesUntil(socket, "the login of this call has ended"))
                     .contains("event: problem");
         }
@@ -898,14 +900,14 @@ class AccessMatrixIT {
     void aLimitedOperatorSkipsEventsOfItsOwnStreams() {
         try (RidgelineClient client = client(add("operator,writer", true))) {
             client.append(OWN + "poison").event("Happened", "{}").send();
-            client.operations()
+            Admin.of(client)
                     .skip(
                             client.read(Source.stream(OWN + "poison")).stream().toList().getFirst(),
                             "test");
 
             assertThat(client.read(Source.stream(OWN + "poison")).stream())
                     .allMatch(RecordedEvent::isSkipped);
-            assertThatThrownBy(() -> client.operations().skip(foreign, "test"))
+            assertThatThrownBy(() -> Admin.of(client).skip(foreign, "test"))
                     .hasMessageContaining("is limited to some streams")
                     .message()
                     .doesNotContain(FOREIGN);
@@ -993,7 +995,8 @@ class AccessMatrixIT {
                     .atMost(Duration.ofMinutes(1))
                     .untilAsserted(() ->
                             assertThat(
-                                            client.monitoring()
+                                            Admin.of(client)
+                                                    .monitoring()
                                                     .auditRecords(
                                                             ListAuditRecordsRequest.newBuilder()
                                                                     .setUser(name(limited))
@@ -1037,7 +1040,7 @@ class AccessMatrixIT {
         frames.next();
 
         try (RidgelineClient client = client(admin)) {
-            client.users().remove(name(reader));
+            Admin.of(client).users().remove(name(reader));
         }
 
         assertThatThrownBy(() -> frames.forEachRemaining(_ -> {}))
@@ -1066,7 +1069,7 @@ class AccessMatrixIT {
             token[0] = reader.token();
             assertThat(client.read(Source.stream(FOREIGN)).first()).isPresent();
 
-            root.users().remove(name(reader));
+            Admin.of(root).users().remove(name(reader));
             assertThatThrownBy(() -> client.read(Source.stream(FOREIGN)).first())
                     .isInstanceOf(AccessDeniedException.class);
         }
@@ -1096,10 +1099,10 @@ class AccessMatrixIT {
                     .until(() -> subscriber.out().contains("Before"));
 
             String next = Users.newToken();
-            client.users().rotate(name(reader), next, Duration.ofHours(1));
+            Admin.of(client).users().rotate(name(reader), next, Duration.ofHours(1));
             Files.writeString(file, next + "\n");
             // Ends the first token, and keeps the second.
-            client.users().rotate(name(reader), Users.newToken(), Duration.ofHours(1));
+            Admin.of(client).users().rotate(name(reader), Users.newToken(), Duration.ofHours(1));
             Awaitility.await("the end of the first call")
                     .atMost(Duration.ofMinutes(1))
                     .until(() ->

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.restassured.RestAssured;
+import io.ridgeline.admin.Admin;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.it.process.Command;
 import io.ridgeline.it.process.LocalCluster;
@@ -98,7 +99,7 @@ class CertificateIT {
                                         .tls(folder.resolve("setup/ca.pem"))
                                         .failFast()
                                         .build()) {
-                            assertThatThrownBy(client::status)
+                            assertThatThrownBy(Admin.of(client)::status)
                                     .hasMessageContaining("the server's certificate has expired");
                         }
                     });

@@ -8,6 +8,7 @@ import io.grpc.ClientInterceptors;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.stub.MetadataUtils;
+import io.ridgeline.admin.Admin;
 import io.ridgeline.api.v1.AdvanceGroupRequest;
 import io.ridgeline.api.v1.ConsumerGroupsGrpc;
 import io.ridgeline.api.v1.HealthFinding;
@@ -211,7 +212,7 @@ class GroupOwnersIT {
     }
 
     private String withoutOwner() {
-        return admin.monitoring().nodes().byNode().values().stream()
+        return Admin.of(admin).monitoring().nodes().byNode().values().stream()
                 .flatMap(details -> details.getFindingsList().stream())
                 .filter(finding -> finding.getCode().equals("GROUP_WITHOUT_OWNER"))
                 .map(HealthFinding::getMessage)
@@ -256,7 +257,7 @@ class GroupOwnersIT {
         assertThat(operator.groups().skip("failing", ParkedSelection.ALL, true))
                 .map(ParkedStream::error)
                 .containsExactly("");
-        assertThat(operator.monitoring().diagnostics().byNode().toString())
+        assertThat(Admin.of(operator).monitoring().diagnostics().byNode().toString())
                 .doesNotContain("\"secret\"");
         assertThat(operator.groups().retry("failing", ParkedSelection.ALL))
                 .map(ParkedStream::error)

@@ -3,13 +3,14 @@ package io.ridgeline.it.access;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ridgeline.admin.Admin;
+import io.ridgeline.admin.Users;
 import io.ridgeline.api.v1.AuditRecord;
 import io.ridgeline.api.v1.ListAuditRecordsRequest;
 import io.ridgeline.api.v1.UserInfo;
 import io.ridgeline.client.AccessDeniedException;
 import io.ridgeline.client.RetentionRule;
 import io.ridgeline.client.RidgelineClient;
-import io.ridgeline.client.Users;
 import io.ridgeline.it.process.Cli;
 import io.ridgeline.it.process.Node;
 import io.ridgeline.it.process.TestEnvironment;
@@ -53,7 +54,8 @@ class TenantsIT {
 
     private RidgelineClient tenant(String name, String prefix) {
         String token = Users.newToken();
-        admin.users()
+        Admin.of(admin)
+                .users()
                 .add(
                         UserInfo.newBuilder()
                                 .setName(name)
@@ -101,7 +103,8 @@ class TenantsIT {
 
     private static List<String> lastRequests(RidgelineClient viewer) {
         List<AuditRecord> records =
-                viewer.monitoring()
+                Admin.of(viewer)
+                        .monitoring()
                         .auditRecords(ListAuditRecordsRequest.newBuilder().setLimit(2).build())
                         .byNode()
                         .values()

@@ -3,6 +3,7 @@ package io.ridgeline.it.appends;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ridgeline.admin.Admin;
 import io.ridgeline.client.Aggregate;
 import io.ridgeline.client.Aggregates;
 import io.ridgeline.client.Append;
@@ -347,7 +348,7 @@ class CommandLoopIT {
             Aggregates<Integer> strict = sums(client).build();
             RecordedEvent wrong = once.execute(stream, add(100)).events().getFirst();
             strict.load(stream);
-            other.operations().skip(wrong, "test");
+            Admin.of(other).skip(wrong, "test");
 
             assertThatThrownBy(() -> strict.execute(stream, add(1)))
                     .isInstanceOf(MissingEventsException.class);
@@ -356,7 +357,7 @@ class CommandLoopIT {
 
         @Test
         void needNoSecondAttemptForEarlierSkipsAndThenUseTheCache() {
-            other.operations().skip(sums.execute(stream, add(100)).events().getFirst(), "test");
+            Admin.of(other).skip(sums.execute(stream, add(100)).events().getFirst(), "test");
             addElsewhere(10);
             Aggregates<Integer> once = sums(client).allowErased().attemptsMax(1).build();
 

@@ -3,6 +3,8 @@ package io.ridgeline.it.appends;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ridgeline.admin.Admin;
+import io.ridgeline.admin.PartitionReport.State;
 import io.ridgeline.api.v1.ReadQueryRequest;
 import io.ridgeline.api.v1.ReadResponse;
 import io.ridgeline.client.Append;
@@ -11,7 +13,6 @@ import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.EventData;
 import io.ridgeline.client.Expect;
 import io.ridgeline.client.InvalidRequestException;
-import io.ridgeline.client.PartitionReport.State;
 import io.ridgeline.client.Position;
 import io.ridgeline.client.Query;
 import io.ridgeline.client.QueryConflictException;
@@ -124,7 +125,7 @@ class QueryIT {
         Awaitility.await("the transfer")
                 .atMost(PATIENCE)
                 .ignoreExceptionsInstanceOf(RidgelineException.class)
-                .untilAsserted(() -> client.operations().transfer(partition(), "n" + node));
+                .untilAsserted(() -> Admin.of(client).transfer(partition(), "n" + node));
     }
 
     private static EventData event(String type, String course) {
@@ -535,7 +536,7 @@ class QueryIT {
         Awaitility.await("the verification")
                 .atMost(PATIENCE)
                 .untilAsserted(() ->
-                        assertThat(client.operations().verify(first.partition(), true).replicas())
+                        assertThat(Admin.of(client).verify(first.partition(), true).replicas())
                                 .hasSize(3)
                                 .allMatch(replica -> replica.state() == State.INTACT));
 

@@ -3,6 +3,7 @@ package io.ridgeline.it.appends;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.StatusRuntimeException;
+import io.ridgeline.admin.Admin;
 import io.ridgeline.api.v1.AppendRequest;
 import io.ridgeline.api.v1.AppendResponse;
 import io.ridgeline.api.v1.ChangeGroupAccessRequest;
@@ -222,7 +223,7 @@ class SchemaIT {
                     .atMost(PATIENCE)
                     .until(() -> single.log().contains("accepting an append to stream s"));
             assertThat(
-                            original
+                            Admin.of(original)
                                     .monitoring()
                                     .auditRecords(ListAuditRecordsRequest.getDefaultInstance())
                                     .byNode()

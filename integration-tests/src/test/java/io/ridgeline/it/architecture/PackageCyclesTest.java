@@ -59,6 +59,20 @@ class PackageCyclesTest {
         assertThat(cycles(uses)).containsExactlyInAnyOrderElementsOf(FORCED);
     }
 
+    /// Other modules use `ClientHooks` and `ClusterCalls`, and share forms through `api`.
+    @Test
+    void noOtherModuleUsesTheInternalsOfTheClient() throws IOException {
+        Path client = TestEnvironment.root().resolve("clients/java");
+        List<Path> users = new ArrayList<>();
+        for (Path file : mainSources()) {
+            if (usedPackages(Files.readString(file)).contains("io.ridgeline.client.internal")) {
+                users.add(file);
+            }
+        }
+
+        assertThat(users).isNotEmpty().allMatch(file -> file.startsWith(client));
+    }
+
     /// An import that only a comment needs is no dependency.
     private static List<String> usedPackages(String source) {
         String code = IMPORT.matcher(source).replaceAll("");

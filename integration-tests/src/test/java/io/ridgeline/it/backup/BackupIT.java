@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.grpc.StatusRuntimeException;
+import io.ridgeline.admin.Admin;
+import io.ridgeline.admin.NodeStatus;
+import io.ridgeline.admin.QuorumRecovery;
 import io.ridgeline.api.v1.AncestorHistory;
 import io.ridgeline.api.v1.AuditRecord;
 import io.ridgeline.api.v1.BackupPoint;
@@ -18,10 +21,8 @@ import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.EventData;
 import io.ridgeline.client.Expect;
 import io.ridgeline.client.KeyOffsets;
-import io.ridgeline.client.NodeStatus;
 import io.ridgeline.client.Position;
 import io.ridgeline.client.Query;
-import io.ridgeline.client.QuorumRecovery;
 import io.ridgeline.client.Read;
 import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RidgelineClient;
@@ -139,7 +140,8 @@ class BackupIT {
             assertThat(runbook("restore", restored, yesterday))
                     .contains("would restore 9 of the 10 events", "restored 9 of the 10 events");
             assertSameEvents(events(restored), expected);
-            assertThat(restored.status(1).getRestoredFrom()).isEqualTo(client.status().cluster());
+            assertThat(restored.status(1).getRestoredFrom())
+                    .isEqualTo(Admin.of(client).status().cluster());
             assertThat(
                             restored.node(1)
                                     .admin()
@@ -192,7 +194,8 @@ class BackupIT {
 
             // A restore can be interrupted between a split and the restore of its children.
             succeeded(command(empty, "partition", "split", "0", "--wait").run(PATIENCE));
-            assertThat(empty.status(1).getRestoredFrom()).isEqualTo(client.status().cluster());
+            assertThat(empty.status(1).getRestoredFrom())
+                    .isEqualTo(Admin.of(client).status().cluster());
             assertThat(empty.status(1).getWarningsList())
                     .anyMatch(each -> each.contains("restore is not finished"));
         }
@@ -200,13 +203,15 @@ class BackupIT {
 
     private void assertClientsWaitForRestore(LocalCluster empty) {
         try (RidgelineClient admin = connect(empty.addresses())) {
-            admin.backups()
+            Admin.of(admin)
+                    .backups()
                     .beginRestore(
                             BeginRestoreRequest.newBuilder()
                                     .setRestoreId(UUID.randomUUID().toString())
                                     .addAncestors(
                                             AncestorHistory.newBuilder()
-                                                    .setCluster(client.status().cluster()))
+                                                    .setCluster(
+                                                            Admin.of(client).status().cluster()))
                                     .build());
         }
         assertThatThrownBy(() ->
@@ -248,7 +253,7 @@ class BackupIT {
             load.awaitMore(100);
         }
         original.restart(1);
-        client.operations()
+        Admin.of(client)
                 .skip(
                         transfer.partition(),
                         new Position.Place(0, transfer.lastSequence()),
@@ -325,11 +330,11 @@ class BackupIT {
     private static List<StoredTransaction> transactions(
             RidgelineClient from, int partition, Position end) {
         List<StoredTransaction> all = new ArrayList<>();
-        BackupPoint point = from.backups().point(partition);
+        BackupPoint point = Admin.of(from).backups().point(partition);
         for (long next = 0;
                 next <= sequence(end, partition);
                 next = all.getLast().getLastSequence() + 1) {
-            all.addAll(from.backups().read(point, next, sequence(end, partition)));
+            all.addAll(Admin.of(from).backups().read(point, next, sequence(end, partition)));
         }
         return all;
     }
@@ -386,17 +391,17 @@ class BackupIT {
         original.kill(1);
         original.kill(2);
         original.launch(3);
-        QuorumRecovery recovery = client.operations().recovery();
+        QuorumRecovery recovery = Admin.of(client).recovery();
         eventually(() -> {
             List<Integer> left =
-                    client.status().partitions().stream()
+                    Admin.of(client).status().partitions().stream()
                             .filter(each -> !each.role().equals("COORDINATING"))
                             .map(NodeStatus.Partition::partition)
                             .toList();
             if (!left.isEmpty()) {
                 recovery.recover(recovery.plan(left, "n3"), "test");
             }
-            assertThat(client.status().partitions())
+            assertThat(Admin.of(client).status().partitions())
                     .hasSize(PARTITIONS)
                     .allMatch(each -> each.role().equals("COORDINATING"));
         });
@@ -448,7 +453,9 @@ class BackupIT {
 
             try (LocalCluster restored = cluster("split-restored", 3, 1).start();
                     RidgelineClient reader = connect(restored.addresses())) {
-                kill(command(restored, "restore", "splits"), () -> reader.partitions().contains(4));
+                kill(
+                        command(restored, "restore", "splits"),
+                        () -> reader.lineage().partitions().contains(4));
                 run(restored, "restore", "splits");
                 assertThat(reader.lineage()).isEqualTo(writer.lineage());
                 for (Position after : List.of(Position.START, beforeSplit, checkpoint)) {
@@ -464,7 +471,7 @@ class BackupIT {
                         "ridgeline.buckets=2",
                         command(restored, "restore", "splits"));
                 run(restored, "restore", "splits", "--backup", "1");
-                assertThat(reader.partitions()).hasSize(PARTITIONS);
+                assertThat(reader.lineage().partitions()).hasSize(PARTITIONS);
                 assertMismatch(reader.read(Source.all()).after(checkpoint));
             }
         }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.ridgeline.admin.Admin;
 import io.ridgeline.cli.backup.BackupFolder;
 import io.ridgeline.cli.backup.BackupWriter;
 import io.ridgeline.client.Aggregates;
@@ -207,7 +208,7 @@ class BackupTrimsIT {
     }
 
     private void awaitPurge(long sequence) {
-        var cluster = original.client().backups();
+        var cluster = Admin.of(original.client()).backups();
         Awaitility.await("the purge of event " + sequence)
                 .atMost(PATIENCE)
                 .until(() -> {

@@ -3,6 +3,8 @@ package io.ridgeline.it.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.ridgeline.admin.Admin;
+import io.ridgeline.admin.LayoutChange;
 import io.ridgeline.api.v1.BackupPoint;
 import io.ridgeline.api.v1.StoredTransaction;
 import io.ridgeline.cli.backup.BackupChain;
@@ -12,7 +14,6 @@ import io.ridgeline.cli.backup.RestorePlan;
 import io.ridgeline.cli.backup.Restorer;
 import io.ridgeline.cli.output.WorkCounter;
 import io.ridgeline.client.Appender;
-import io.ridgeline.client.LayoutChange;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.RidgelineException;
 import io.ridgeline.client.Source;
@@ -45,8 +46,8 @@ class InterruptedRestoreIT {
                 RidgelineClient restored = connect(target)) {
             // Partition 1 has two files, and the children of partition 0 have several pages.
             write(source, 14);
-            source.operations().changeLayout(LayoutChange.split(0));
-            await().atMost(PATIENCE).until(() -> source.operations().layout().settled());
+            Admin.of(source).changeLayout(LayoutChange.split(0));
+            await().atMost(PATIENCE).until(() -> Admin.of(source).layout().settled());
             write(source, 12);
             BackupFolder backups = new BackupFolder(folder.resolve("backups"));
             Attempt saving = new Attempt(() -> {});
@@ -126,12 +127,12 @@ class InterruptedRestoreIT {
     }
 
     private static List<StoredTransaction> transactions(RidgelineClient client, int partition) {
-        BackupPoint point = client.backups().point(partition);
+        BackupPoint point = Admin.of(client).backups().point(partition);
         List<StoredTransaction> all = new ArrayList<>();
         for (long next = 0;
                 next <= point.getLastSequence();
                 next = all.getLast().getLastSequence() + 1) {
-            all.addAll(client.backups().read(point, next, point.getLastSequence()));
+            all.addAll(Admin.of(client).backups().read(point, next, point.getLastSequence()));
         }
         return all;
     }

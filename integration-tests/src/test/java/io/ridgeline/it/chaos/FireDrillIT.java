@@ -4,11 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.ridgeline.admin.Admin;
+import io.ridgeline.admin.LayoutStatus;
+import io.ridgeline.admin.QuorumRecovery;
 import io.ridgeline.client.AppendResult;
 import io.ridgeline.client.ErrorCode;
-import io.ridgeline.client.LayoutStatus;
 import io.ridgeline.client.Position;
-import io.ridgeline.client.QuorumRecovery;
 import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.RidgelineException;
@@ -223,7 +224,7 @@ class FireDrillIT {
                                         .filter(other -> other > one)
                                         .map(other -> List.of(one, other)))
                         .filter(pair ->
-                                client.partitions().stream()
+                                client.lineage().partitions().stream()
                                         .noneMatch(
                                                 each -> Collections.disjoint(nodesOf(each), pair)))
                         .findFirst()
@@ -250,7 +251,7 @@ class FireDrillIT {
     /// @return the steps that the command has announced
     private List<JsonNode> recover(ClusterLoad load, Set<Integer> lostNodes) {
         List<Integer> stuck =
-                client.operations().layout().partitions().stream()
+                Admin.of(client).layout().partitions().stream()
                         .map(LayoutStatus.Partition::partition)
                         .filter(each ->
                                 2 * nodesOf(each).stream().filter(lostNodes::contains).count()
@@ -259,7 +260,7 @@ class FireDrillIT {
         Awaitility.await()
                 .atMost(PATIENCE)
                 .untilAsserted(() -> {
-                    QuorumRecovery recovery = client.operations().recovery();
+                    QuorumRecovery recovery = Admin.of(client).recovery();
                     assertThat(recovery.unavailablePartitions()).isEqualTo(stuck);
                     assertThat(recovery.plan(stuck, null).obstacles()).isEmpty();
                 });
@@ -292,7 +293,7 @@ class FireDrillIT {
         Awaitility.await()
                 .atMost(PATIENCE)
                 .untilAsserted(() ->
-                        assertThat(client.operations().health().findings())
+                        assertThat(Admin.of(client).health().findings())
                                 .filteredOn(each -> each.node().equals(node))
                                 .allMatch(each -> each.code().equals("FENCED")));
         ridgeline("partition", "rejoin", "--all", "--node", node, "--dry-run");
@@ -327,7 +328,7 @@ class FireDrillIT {
     }
 
     private List<Integer> nodesOf(int partition) {
-        return client.operations().layout().partitions().stream()
+        return Admin.of(client).layout().partitions().stream()
                 .filter(each -> each.partition() == partition)
                 .flatMap(each -> each.nodes().stream())
                 .map(name -> Integer.parseInt(name.substring(1)))

@@ -1,9 +1,9 @@
 package io.ridgeline.it.chaos;
 
+import io.ridgeline.admin.Admin;
+import io.ridgeline.admin.LayoutChange;
+import io.ridgeline.admin.LayoutStatus;
 import io.ridgeline.client.ErrorCode;
-import io.ridgeline.client.LayoutChange;
-import io.ridgeline.client.LayoutStatus;
-import io.ridgeline.client.Operations;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.RidgelineException;
 import io.ridgeline.it.process.LocalCluster;
@@ -42,7 +42,7 @@ final class LayoutChurn implements AutoCloseable {
     private void change() {
         try {
             List<String> in =
-                    client.operations().layout().nodes().stream()
+                    Admin.of(client).layout().nodes().stream()
                             .map(LayoutStatus.Node::node)
                             .toList();
             List<String> out = all.stream().filter(node -> !in.contains(node)).toList();
@@ -54,7 +54,7 @@ final class LayoutChurn implements AutoCloseable {
                 changes.add(LayoutChange.add(any(out)));
                 changes.add(LayoutChange.replace(any(in), any(out)));
             }
-            LayoutStatus next = client.operations().changeLayout(any(changes)).layout();
+            LayoutStatus next = Admin.of(client).changeLayout(any(changes)).layout();
             System.out.printf(
                     "chaos: layout %d on %s%n",
                     next.version(), next.nodes().stream().map(LayoutStatus.Node::node).toList());
@@ -72,7 +72,7 @@ final class LayoutChurn implements AutoCloseable {
 
     /// Ends the changes, brings all nodes back, and waits until all replicas have moved.
     void finish() {
-        Operations operations = client.operations();
+        Admin operations = Admin.of(client);
         ConditionFactory await =
                 Awaitility.await()
                         .atMost(PATIENCE)

@@ -3,10 +3,11 @@ package io.ridgeline.it.chaos;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.ridgeline.admin.Admin;
+import io.ridgeline.admin.LayoutChange;
 import io.ridgeline.client.Append;
 import io.ridgeline.client.EventData;
 import io.ridgeline.client.IndeterminateException;
-import io.ridgeline.client.LayoutChange;
 import io.ridgeline.client.NotFoundException;
 import io.ridgeline.client.Position;
 import io.ridgeline.client.RefusedException;
@@ -140,7 +141,7 @@ final class Projections implements AutoCloseable {
             if (!client.lineage().childrenOf(ofGroups).isEmpty()) {
                 return true;
             }
-            client.operations().changeLayout(LayoutChange.split(ofGroups));
+            Admin.of(client).changeLayout(LayoutChange.split(ofGroups));
             return false;
         });
     }

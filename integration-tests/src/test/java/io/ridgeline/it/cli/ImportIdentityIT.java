@@ -2,12 +2,12 @@ package io.ridgeline.it.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ridgeline.admin.input.EventParser;
-import io.ridgeline.admin.input.InputEvent;
-import io.ridgeline.admin.input.Timestamps;
 import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
+import io.ridgeline.input.EventParser;
+import io.ridgeline.input.InputEvent;
+import io.ridgeline.input.Timestamps;
 import io.ridgeline.it.process.Cli;
 import io.ridgeline.it.process.Node;
 import io.ridgeline.it.process.Outcome;

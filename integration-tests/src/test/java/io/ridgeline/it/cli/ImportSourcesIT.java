@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.cloudevents.CloudEvent;
 import io.cloudevents.core.builder.CloudEventBuilder;
 import io.cloudevents.jackson.JsonFormat;
+import io.ridgeline.admin.Admin;
 import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
@@ -224,7 +225,7 @@ class ImportSourcesIT {
 
         client.trim("/shop").keepLast(0).send();
         assertThat(cli.error(1, command).toString()).contains("IMPORT_MISMATCH", "line 4");
-        client.operations().skip(events("cart").getFirst(), "changes its content");
+        Admin.of(client).skip(events("cart").getFirst(), "changes its content");
         assertThat(cli.error(1, command).toString()).contains("IMPORT_MISMATCH", "line 1");
         Files.writeString(file, "{\"stream\":\"s\"}");
         assertThat(cli.error(1, command).toString())

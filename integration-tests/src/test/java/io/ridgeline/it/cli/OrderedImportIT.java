@@ -3,6 +3,7 @@ package io.ridgeline.it.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ridgeline.admin.Admin;
 import io.ridgeline.api.v1.PartitionStatus;
 import io.ridgeline.client.Append;
 import io.ridgeline.client.AppendResult;
@@ -74,7 +75,7 @@ class OrderedImportIT {
         cluster.eventually(
                 PATIENCE,
                 () -> {
-                    client.operations().transfer(partition, "n" + node);
+                    Admin.of(client).transfer(partition, "n" + node);
                     cluster.numbers()
                             .forEach(each ->
                                     assertThat(cluster.coordinators(each))
@@ -147,7 +148,7 @@ class OrderedImportIT {
             cluster.eventually(
                     PATIENCE,
                     () -> {
-                        operator.operations().transfer(0, "n2");
+                        Admin.of(operator).transfer(0, "n2");
                         cluster.numbers()
                                 .forEach(each ->
                                         assertThat(cluster.coordinators(each)).containsEntry(0, 2));
@@ -187,7 +188,7 @@ class OrderedImportIT {
 
     /// Changes the content of an event. An import may read it from any node.
     private void skipOnAllNodes(RecordedEvent event) {
-        client.operations().skip(event, "changes its content");
+        Admin.of(client).skip(event, "changes its content");
         cluster.eventually(
                 PATIENCE,
                 () -> {

@@ -59,7 +59,7 @@ final class CompiledApplication implements AutoCloseable {
                         return "refused: " + e.getMessage();
                     } finally {
                         // Snapshots are stored in the background.
-                        while (client.appendsInFlight() > 0) Thread.yield();
+                        while (HOOKS.appendsInFlight() > 0) Thread.yield();
                     }
                 }
                 public void close() { client.close(); }
@@ -82,7 +82,7 @@ final class CompiledApplication implements AutoCloseable {
         for (String entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
             path.add(Path.of(entry));
         }
-        compile(source, path);
+        compile(source, path, release == null ? "ClientHooks.of(client)" : "client");
         List<URL> urls = new ArrayList<>();
         for (Path entry : path) {
             urls.add(entry.toUri().toURL());
@@ -100,7 +100,7 @@ final class CompiledApplication implements AutoCloseable {
         }
     }
 
-    private void compile(String source, List<Path> path) throws IOException {
+    private void compile(String source, List<Path> path, String hooks) throws IOException {
         ByteArrayOutputStream errors = new ByteArrayOutputStream();
         int status =
                 ToolProvider.getSystemJavaCompiler()
@@ -118,7 +118,7 @@ final class CompiledApplication implements AutoCloseable {
                                         .toString(),
                                 Files.writeString(
                                                 classes.resolve("Launcher.java"),
-                                                IMPORTS + LAUNCHER)
+                                                IMPORTS + LAUNCHER.replace("HOOKS", hooks))
                                         .toString());
         assertThat(status).as(errors.toString(StandardCharsets.UTF_8)).isZero();
     }

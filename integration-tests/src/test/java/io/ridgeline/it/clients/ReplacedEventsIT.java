@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.ridgeline.client.Aggregates;
+import io.ridgeline.client.ClientHooks;
 import io.ridgeline.client.EventData;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
@@ -54,7 +55,7 @@ class ReplacedEventsIT {
                     Stream.generate(() -> texts(client).build()).limit(4).toList();
             cached.forEach(each -> each.load("s"));
             withSnapshots(client).load("s");
-            await().atMost(PATIENCE).until(() -> client.appendsInFlight() == 0);
+            await().atMost(PATIENCE).until(() -> ClientHooks.of(client).appendsInFlight() == 0);
             client.append("other").event("T", "{}").send();
             first.terminate();
             damage("DAMAGE-HERE");

@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.common.base.Splitter;
+import io.ridgeline.admin.Admin;
+import io.ridgeline.admin.LayoutChange;
 import io.ridgeline.client.AccessDeniedException;
 import io.ridgeline.client.Aggregates;
+import io.ridgeline.client.ClientHooks;
 import io.ridgeline.client.Erase;
 import io.ridgeline.client.EventData;
 import io.ridgeline.client.InvalidRequestException;
-import io.ridgeline.client.LayoutChange;
 import io.ridgeline.client.MissingEventsException;
 import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RidgelineClient;
@@ -110,7 +112,7 @@ class SnapshotsIT {
     private void settle() {
         await().atMost(PATIENCE)
                 .pollInterval(Duration.ofMillis(5))
-                .until(() -> writer.appendsInFlight() == 0);
+                .until(() -> ClientHooks.of(writer).appendsInFlight() == 0);
     }
 
     /// {@return the state that a new instance loads, and the number of events that it applies}
@@ -163,7 +165,7 @@ class SnapshotsIT {
         write("a-3", "", "1234");
         awaitSnapshots("a-3", "123");
 
-        admin.operations().skip(admin.read(Source.stream("a-3")).first().orElseThrow(), "test");
+        Admin.of(admin).skip(admin.read(Source.stream("a-3")).first().orElseThrow(), "test");
         assertThatThrownBy(() -> load(texts("1"), "a-3")).hasMessageContaining("is skipped");
         assertThat(
                         texts("1")
@@ -195,7 +197,7 @@ class SnapshotsIT {
         awaitSnapshots("a-skip", "123");
         RecordedEvent before = admin.read(Source.stream("$snapshot/a-skip")).first().orElseThrow();
 
-        admin.operations().skip(admin.read(Source.stream("a-skip")).first().orElseThrow(), "test");
+        Admin.of(admin).skip(admin.read(Source.stream("a-skip")).first().orElseThrow(), "test");
         awaitSnapshots("a-skip", "");
         assertThat(admin.get(before.id()).orElseThrow().isSkipped()).as("by its id").isTrue();
         assertThat(
@@ -321,14 +323,14 @@ class SnapshotsIT {
         Instant start = Instant.now();
         try (ClientWarnings warnings = new ClientWarnings()) {
             for (int seconds : List.of(0, 59, 60)) {
-                writer.useClock(InstantSource.fixed(start.plusSeconds(seconds)));
+                ClientHooks.of(writer).useClock(InstantSource.fixed(start.plusSeconds(seconds)));
                 arrivals.execute("a-10", _ -> List.of(new Added(2), new Added(1)));
 
                 assertThat(warnings.count("state.inOrder has another value, class or order"))
                         .isEqualTo(1 + seconds / 60);
             }
         } finally {
-            writer.useClock(InstantSource.system());
+            ClientHooks.of(writer).useClock(InstantSource.system());
         }
         settle();
         assertThat(snapshots("a-10", "")).isEmpty();
@@ -426,12 +428,12 @@ class SnapshotsIT {
                             .withId(kind));
         }
         write("a-parent", "", "12");
-        admin.operations().changeLayout(LayoutChange.split(0));
-        await().atMost(PATIENCE).until(() -> admin.operations().layout().settled());
+        Admin.of(admin).changeLayout(LayoutChange.split(0));
+        await().atMost(PATIENCE).until(() -> Admin.of(admin).layout().settled());
 
         write("a-parent", "", "3");
         awaitSnapshots("a-parent", "123");
-        admin.operations().skip(admin.read(Source.stream("a-parent")).first().orElseThrow(), "t");
+        Admin.of(admin).skip(admin.read(Source.stream("a-parent")).first().orElseThrow(), "t");
         awaitSnapshots("a-parent", "");
 
         erasures.forEach(admin.erasures()::erase);

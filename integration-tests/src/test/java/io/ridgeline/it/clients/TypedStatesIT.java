@@ -12,6 +12,7 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import io.ridgeline.client.ClientHooks;
 import io.ridgeline.client.EventData;
 import io.ridgeline.client.Query;
 import io.ridgeline.client.RidgelineClient;
@@ -332,7 +333,7 @@ class TypedStatesIT {
                 aggregates.load(stream);
                 await().atMost(PATIENCE)
                         .pollDelay(Duration.ZERO)
-                        .until(() -> client.appendsInFlight() == 0);
+                        .until(() -> ClientHooks.of(client).appendsInFlight() == 0);
                 yield aggregates.load(stream).state();
             }
             case DECISION ->

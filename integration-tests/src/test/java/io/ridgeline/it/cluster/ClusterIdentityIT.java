@@ -3,6 +3,7 @@ package io.ridgeline.it.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ridgeline.admin.Admin;
 import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.InvalidRequestException;
 import io.ridgeline.client.Position;
@@ -65,7 +66,8 @@ class ClusterIdentityIT {
             String address = "[::1]:" + node.port();
             try (RidgelineClient client = RidgelineClient.connect(address)) {
                 client.append("a").event("T", "{}").send();
-                assertThat(client.status().members().getFirst().clientAddress()).isEqualTo(address);
+                assertThat(Admin.of(client).status().members().getFirst().clientAddress())
+                        .isEqualTo(address);
             }
             Outcome read =
                     Command.ridgeline(

@@ -6,15 +6,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.restassured.RestAssured;
 import io.restassured.path.json.JsonPath;
+import io.ridgeline.admin.Admin;
+import io.ridgeline.admin.LayoutStatus;
+import io.ridgeline.admin.Users;
 import io.ridgeline.api.v1.AuditRecord;
 import io.ridgeline.api.v1.HealthFinding;
 import io.ridgeline.api.v1.ListAuditRecordsRequest;
 import io.ridgeline.api.v1.UserInfo;
 import io.ridgeline.client.AccessDeniedException;
-import io.ridgeline.client.LayoutStatus;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.RidgelineException;
-import io.ridgeline.client.Users;
 import io.ridgeline.it.process.Cli;
 import io.ridgeline.it.process.Command;
 import io.ridgeline.it.process.Outcome;
@@ -135,7 +136,7 @@ class ClusterSetupIT {
     /// {@return whether a node accepts a token} The client knows no other node at its first call.
     private static boolean accepts(int node, String token) {
         try (RidgelineClient client = client(node, token)) {
-            return client.status().node().equals("n" + node);
+            return Admin.of(client).status().node().equals("n" + node);
         } catch (AccessDeniedException _) {
             return false;
         }
@@ -143,7 +144,7 @@ class ClusterSetupIT {
 
     private static List<HealthFinding> findings() {
         try (RidgelineClient client = client(1, admin)) {
-            return client.monitoring().nodes().byNode().values().stream()
+            return Admin.of(client).monitoring().nodes().byNode().values().stream()
                     .flatMap(node -> node.getFindingsList().stream())
                     .toList();
         }
@@ -179,7 +180,7 @@ class ClusterSetupIT {
     @Test
     void theClusterHasABucketForEveryTwoCores() {
         try (RidgelineClient client = client(1, admin)) {
-            assertThat(client.operations().layout().partitions())
+            assertThat(Admin.of(client).layout().partitions())
                     .extracting(LayoutStatus.Partition::bucket)
                     .containsOnly(0, 1);
         }
@@ -192,13 +193,13 @@ class ClusterSetupIT {
                     .ignoreExceptionsInstanceOf(RidgelineException.class)
                     .atMost(PATIENCE)
                     .untilAsserted(() -> {
-                        client.partitions()
-                                .forEach(
-                                        partition -> client.operations().transfer(partition, "n2"));
+                        client.lineage()
+                                .partitions()
+                                .forEach(partition -> Admin.of(client).transfer(partition, "n2"));
                         assertThat(command("status").out())
                                 .contains("n2 coordinates all partitions", "'ridgeline balance'");
                     });
-            client.operations().transfer(0, "n1");
+            Admin.of(client).transfer(0, "n1");
             assertThat(command("status").out()).doesNotContain("'ridgeline balance'");
         }
     }
@@ -246,7 +247,7 @@ class ClusterSetupIT {
                         "shop writer orders- - command");
         try (RidgelineClient client = client(1, admin)) {
             assertThat(
-                            client
+                            Admin.of(client)
                                     .monitoring()
                                     .auditRecords(ListAuditRecordsRequest.getDefaultInstance())
                                     .byNode()
@@ -298,14 +299,15 @@ class ClusterSetupIT {
                         .timeout(Duration.ofSeconds(5))
                         .build()) {
             assertThatThrownBy(() ->
-                            client.users()
+                            Admin.of(client)
+                                    .users()
                                     .add(
                                             UserInfo.newBuilder().setName("late").build(),
                                             Users.newToken()))
                     .hasMessageContaining("needs 2; start the others");
-            assertThatThrownBy(() -> client.users().remove("thief"))
+            assertThatThrownBy(() -> Admin.of(client).users().remove("thief"))
                     .hasMessageContaining("in effect, but saved only on [n1]");
-            assertThatThrownBy(() -> client.users().remove("admin"))
+            assertThatThrownBy(() -> Admin.of(client).users().remove("admin"))
                     .hasMessageContaining("the last admin");
             assertThat(accepts(1, token)).isFalse();
         } finally {

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.grpc.StatusRuntimeException;
+import io.ridgeline.admin.Admin;
+import io.ridgeline.admin.ClusterHealth;
+import io.ridgeline.admin.ReplicaAction;
 import io.ridgeline.api.v1.AppendRequest;
 import io.ridgeline.api.v1.AppendResponse;
 import io.ridgeline.api.v1.Consistency;
@@ -17,8 +20,6 @@ import io.ridgeline.api.v1.ReadResponse;
 import io.ridgeline.api.v1.ReadStreamRequest;
 import io.ridgeline.api.v1.RecordedEvent;
 import io.ridgeline.api.v1.SubscribeRequest;
-import io.ridgeline.client.ClusterHealth;
-import io.ridgeline.client.ReplicaAction;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
 import io.ridgeline.it.events.GrpcError;
@@ -104,7 +105,7 @@ class OperationsIT {
         assertThat(unconfirmed.err()).contains("write quorum 2 → 1", "add --yes");
         assertThat(quorum("7 --write 1 --takeover 2 --yes").exit()).isOne();
         assertThat(quorum("7 99 --write 3").err()).contains("partition 99 does not exist");
-        assertThat(client.operations().health().quorums(7)).contains(majority);
+        assertThat(Admin.of(client).health().quorums(7)).contains(majority);
 
         underLoad(() -> {
             assertThat(quorum("7 --write 1 --yes").exit()).isZero();
@@ -126,8 +127,8 @@ class OperationsIT {
     private static void awaitQuorums(ClusterHealth.Quorums expected) {
         Awaitility.await()
                 .atMost(PATIENCE)
-                .untilAsserted(() ->
-                        assertThat(client.operations().health().quorums(7)).contains(expected));
+                .untilAsserted(
+                        () -> assertThat(Admin.of(client).health().quorums(7)).contains(expected));
     }
 
     @Test
@@ -135,7 +136,7 @@ class OperationsIT {
         underLoad(() -> {
             for (int partition = 0; partition < 32; partition++) {
                 int target = follower(partition);
-                client.operations().transfer(partition, "n" + target);
+                Admin.of(client).transfer(partition, "n" + target);
                 assertThat(cluster.coordinators(target)).containsEntry(partition, target);
             }
         });
@@ -190,7 +191,7 @@ class OperationsIT {
             cluster.restart(coordinator);
             Findings.awaitHealthy(client);
 
-            client.operations().transfer(1, "n" + target);
+            Admin.of(client).transfer(1, "n" + target);
 
             assertThat(cluster.coordinators(target)).containsEntry(1, target);
         });
@@ -202,7 +203,7 @@ class OperationsIT {
             int drained = cluster.coordinatorOf(2);
             String node = "n" + drained;
             cli(1).json("partition", "drain", "2", "--node", node, "--dry-run");
-            assertThat(client.operations().health().findings())
+            assertThat(Admin.of(client).health().findings())
                     .noneMatch(each -> each.code().equals("DRAINED"));
 
             cli(1).json("partition", "drain", "2", "--node", node);
@@ -226,7 +227,7 @@ class OperationsIT {
             cluster.restart(coordinator);
             Findings.await(client, "DRAINED", node);
 
-            client.operations().changeReplica(2, node, ReplicaAction.RETURN, false);
+            Admin.of(client).changeReplica(2, node, ReplicaAction.RETURN, false);
             coordinator = cluster.coordinatorOf(2);
             cluster.kill(coordinator);
             cluster.restart(coordinator);
@@ -245,7 +246,7 @@ class OperationsIT {
             long events = StoredEvents.of(cluster.node(1).events()).size();
             cluster.numbers()
                     .forEach(each ->
-                            client.operations()
+                            Admin.of(client)
                                     .changeReplica(each, "n" + each, ReplicaAction.DRAIN, false));
 
             try (var all = client.read(Source.all()).linearizable().stream()) {
@@ -253,7 +254,7 @@ class OperationsIT {
             } finally {
                 cluster.numbers()
                         .forEach(each ->
-                                client.operations()
+                                Admin.of(client)
                                         .changeReplica(
                                                 each, "n" + each, ReplicaAction.RETURN, false));
             }

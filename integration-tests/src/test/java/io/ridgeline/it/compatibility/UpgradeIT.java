@@ -3,6 +3,8 @@ package io.ridgeline.it.compatibility;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ridgeline.admin.Admin;
+import io.ridgeline.admin.Users;
 import io.ridgeline.api.v1.GetStatusResponse;
 import io.ridgeline.api.v1.MemberStatus;
 import io.ridgeline.api.v1.PartitionStatus;
@@ -16,7 +18,6 @@ import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.RidgelineException;
 import io.ridgeline.client.Source;
 import io.ridgeline.client.Subscription;
-import io.ridgeline.client.Users;
 import io.ridgeline.it.events.StoredEvents;
 import io.ridgeline.it.load.ClusterLoad;
 import io.ridgeline.it.process.Cli;
@@ -116,7 +117,7 @@ class UpgradeIT {
 
                 for (int number : cluster.numbers()) {
                     replace(cluster, number, previous, load);
-                    Set<Integer> refusing = client.operations().finishUpgrade().keySet();
+                    Set<Integer> refusing = Admin.of(client).finishUpgrade().keySet();
                     if (after == before) {
                         assertThat(refusing).as("both releases have the same version").isEmpty();
                     } else if (number < cluster.numbers().size()) {
@@ -134,7 +135,7 @@ class UpgradeIT {
                 cluster.numbers().forEach(number -> replace(cluster, number, null, load));
                 assertThat(logVersions(cluster)).containsOnly(before);
 
-                assertThat(client.operations().finishUpgrade()).isEmpty();
+                assertThat(Admin.of(client).finishUpgrade()).isEmpty();
                 Awaitility.await("the newest log version on all nodes")
                         .atMost(PATIENCE)
                         .until(() -> logVersions(cluster).equals(Set.of(after)));
@@ -184,7 +185,8 @@ class UpgradeIT {
                             .build()) {
                 cluster.logOnFailure(() -> {
                     assertThat(
-                                    client.users()
+                                    Admin.of(client)
+                                            .users()
                                             .add(
                                                     UserInfo.newBuilder().setName("mixed").build(),
                                                     Users.newToken())
@@ -195,7 +197,7 @@ class UpgradeIT {
                     cluster.terminate(2);
                     cluster.launcher(2).release(null);
                     cluster.restart(2);
-                    assertThat(client.users().add(shop, Users.newToken()).getNodesList())
+                    assertThat(Admin.of(client).users().add(shop, Users.newToken()).getNodesList())
                             .containsExactly("n1", "n2");
 
                     cluster.terminate(2);

@@ -3,11 +3,12 @@ package io.ridgeline.it.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.ridgeline.admin.Admin;
+import io.ridgeline.admin.LayoutChange;
 import io.ridgeline.client.Append;
 import io.ridgeline.client.Erase;
 import io.ridgeline.client.EventData;
 import io.ridgeline.client.GroupStatus;
-import io.ridgeline.client.LayoutChange;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
 import io.ridgeline.it.process.Browser;
@@ -319,7 +320,7 @@ class ConsoleMeaningIT {
 
     @Test
     void aPartitionThatHasEndedIsNeitherSplitAgainNorCounted() {
-        client.operations().changeLayout(LayoutChange.split(1));
+        Admin.of(client).changeLayout(LayoutChange.split(1));
         open("overview");
         browser.awaitText("[data-node=n1]", "Coordinates 3 of 3");
 

@@ -4,10 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.ridgeline.admin.Admin;
+import io.ridgeline.admin.LayoutChange;
+import io.ridgeline.admin.NodeStatus;
 import io.ridgeline.client.EventData;
 import io.ridgeline.client.GroupMember;
-import io.ridgeline.client.LayoutChange;
-import io.ridgeline.client.NodeStatus;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.it.process.Browser;
 import io.ridgeline.it.process.Cli;
@@ -71,11 +72,11 @@ class ScreenshotsIT {
             browser.resize(WIDTH, 860);
             browser.open(console + "logo.svg");
             browser.evaluate("sessionStorage.setItem('ridgeline-token', arguments[0])", token);
-            client.operations().changeLayout(LayoutChange.balance());
+            Admin.of(client).changeLayout(LayoutChange.balance());
             Awaitility.await()
                     .atMost(PATIENCE)
                     .until(() ->
-                            client.status().partitions().stream()
+                            Admin.of(client).status().partitions().stream()
                                             .map(NodeStatus.Partition::coordinator)
                                             .filter(node -> !node.isEmpty())
                                             .distinct()

@@ -3,6 +3,10 @@ package io.ridgeline.it.deletion;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ridgeline.admin.Admin;
+import io.ridgeline.admin.LayoutChange;
+import io.ridgeline.admin.QuorumRecovery;
+import io.ridgeline.admin.RecoveryPlan;
 import io.ridgeline.api.v1.BackupPoint;
 import io.ridgeline.api.v1.Consistency;
 import io.ridgeline.api.v1.EraseRequest;
@@ -18,12 +22,9 @@ import io.ridgeline.client.ErasureReceipt;
 import io.ridgeline.client.EventData;
 import io.ridgeline.client.Expect;
 import io.ridgeline.client.GroupMember;
-import io.ridgeline.client.LayoutChange;
 import io.ridgeline.client.ParkedSelection;
 import io.ridgeline.client.ParkedStream;
-import io.ridgeline.client.QuorumRecovery;
 import io.ridgeline.client.RecordedEvent;
-import io.ridgeline.client.RecoveryPlan;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.RidgelineException;
 import io.ridgeline.client.Source;
@@ -477,7 +478,7 @@ class ErasureIT {
         Awaitility.await()
                 .atMost(PATIENCE)
                 .ignoreExceptionsInstanceOf(RidgelineException.class)
-                .untilAsserted(() -> client.operations().changeLayout(LayoutChange.split(parent)));
+                .untilAsserted(() -> Admin.of(client).changeLayout(LayoutChange.split(parent)));
         until(() ->
                 assertThat(client.append("moved-1").event(marked("SPLIT")).send().partition())
                         .isNotEqualTo(parent));
@@ -643,7 +644,7 @@ class ErasureIT {
                                 partition,
                                 records.getLast().lastSequence(),
                                 1 - partition,
-                                client.backups().point(1 - partition).getLastSequence());
+                                Admin.of(client).backups().point(1 - partition).getLastSequence());
         try (LocalCluster restored = cluster("cut-restored", 1).start();
                 RidgelineClient copy = connect(restored)) {
             Cli.inThisJvm(folder, restored.node(1).port())
@@ -656,8 +657,11 @@ class ErasureIT {
     }
 
     private List<Transaction> erasuresIn(int partition, long fromSequence) {
-        BackupPoint point = client.backups().point(partition);
-        return client.backups().read(point, fromSequence, point.getLastSequence()).stream()
+        BackupPoint point = Admin.of(client).backups().point(partition);
+        return Admin.of(client)
+                .backups()
+                .read(point, fromSequence, point.getLastSequence())
+                .stream()
                 .map(stored -> Transaction.parse(stored.getPayload().asReadOnlyByteBuffer()))
                 .filter(Erasure::isIn)
                 .toList();
@@ -696,7 +700,7 @@ class ErasureIT {
             three.kill(1);
             three.kill(2);
             three.launch(3);
-            QuorumRecovery recovery = other.operations().recovery();
+            QuorumRecovery recovery = Admin.of(other).recovery();
             Supplier<RecoveryPlan> plan =
                     () -> recovery.plan(recovery.unavailablePartitions(), null);
             ConditionFactory retrying = Awaitility.await().atMost(PATIENCE).ignoreExceptions();
@@ -705,8 +709,7 @@ class ErasureIT {
                     () -> assertThat(recovery.recover(plan.get(), "test")).isEmpty());
             three.awaitReady(3);
             three.launch(1);
-            until(() ->
-                    assertThat(other.operations().recovery().fencedPartitions("n1")).hasSize(3));
+            until(() -> assertThat(Admin.of(other).recovery().fencedPartitions("n1")).hasSize(3));
 
             Cli survivor = Cli.inThisJvm(folder, three.node(3).port());
             Outcome rejoin =

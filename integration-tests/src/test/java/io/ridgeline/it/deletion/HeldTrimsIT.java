@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.Status;
+import io.ridgeline.admin.Admin;
 import io.ridgeline.client.Append;
 import io.ridgeline.client.Erase;
 import io.ridgeline.client.ErrorCode;
@@ -368,11 +369,11 @@ class HeldTrimsIT {
     }
 
     private List<Transaction> trims(int partition) {
-        var point = client.backups().point(partition);
+        var point = Admin.of(client).backups().point(partition);
         assertThat(point.getLastSequence())
                 .as("the end of partition %d", partition)
                 .isNotNegative();
-        return client.backups().read(point, 0, point.getLastSequence()).stream()
+        return Admin.of(client).backups().read(point, 0, point.getLastSequence()).stream()
                 .map(stored -> Transaction.parse(stored.getPayload().asReadOnlyByteBuffer()))
                 .filter(each -> each.isTrim() && Trim.of(each).stream().stream().equals(stream))
                 .toList();

@@ -7,11 +7,12 @@ import io.grpc.Status;
 import io.kurrent.dbclient.KurrentDBClient;
 import io.kurrent.dbclient.KurrentDBConnectionString;
 import io.kurrent.dbclient.StreamMetadata;
+import io.ridgeline.admin.Admin;
+import io.ridgeline.admin.LayoutChange;
 import io.ridgeline.client.Erase;
 import io.ridgeline.client.EventData;
 import io.ridgeline.client.Expect;
 import io.ridgeline.client.GroupMember;
-import io.ridgeline.client.LayoutChange;
 import io.ridgeline.client.ParkedSelection;
 import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RetentionChange;
@@ -496,8 +497,7 @@ class RetentionIT {
         Awaitility.await()
                 .atMost(PATIENCE)
                 .ignoreExceptionsInstanceOf(RidgelineException.class)
-                .untilAsserted(
-                        () -> client.operations().changeLayout(LayoutChange.split(partition)));
+                .untilAsserted(() -> Admin.of(client).changeLayout(LayoutChange.split(partition)));
         until(() ->
                 assertThat(client.end(Source.key("$retention")).partitions())
                         .doesNotContainKey(partition));

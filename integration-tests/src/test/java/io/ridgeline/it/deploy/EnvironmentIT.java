@@ -207,7 +207,8 @@ class EnvironmentIT {
     void theReleaseHasTheManualAndTheFilesForDeployments() throws IOException {
         Path root = TestEnvironment.root();
         String service = "deploy/systemd/ridgeline.service";
-        assertThat(release.resolve(service)).hasSameBinaryContentAs(root.resolve("dist/" + service));
+        assertThat(release.resolve(service))
+                .hasSameBinaryContentAs(root.resolve("dist/" + service));
         // The archive has its own targets for links, which ArchiveIT follows.
         String target = "]\\([^)]*\\)";
         for (String page : List.of("docs/operating/runbooks.md", "CHANGELOG.md")) {

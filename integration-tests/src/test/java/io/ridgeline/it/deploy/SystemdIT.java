@@ -31,7 +31,9 @@ class SystemdIT {
         Files.writeString(folder.resolve("ridgeline.properties"), "ridgeline.log.level=DEBUG\n");
         Files.writeString(
                 unit,
-                Files.readString(TestEnvironment.root().resolve("dist/deploy/systemd/ridgeline.service"))
+                Files.readString(
+                                TestEnvironment.root()
+                                        .resolve("dist/deploy/systemd/ridgeline.service"))
                         .replace(
                                 "/opt/ridgeline/bin/ridgeline", TestEnvironment.script().toString())
                         .replace("/opt/ridgeline", folder.toString())

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.ridgeline.admin.Admin;
 import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.EventIterator;
 import io.ridgeline.client.Position;
@@ -126,8 +127,7 @@ class CopiedVolumeIT {
                                         .map(RecordedEvent::type))
                         .containsExactly("Second", "Due");
                 cluster.eventually(
-                        PATIENCE,
-                        () -> assertThat(client.operations().health().findings()).isEmpty());
+                        PATIENCE, () -> assertThat(Admin.of(client).health().findings()).isEmpty());
             }
         }
     }

@@ -2,6 +2,7 @@ package io.ridgeline.it.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ridgeline.admin.Admin;
 import io.ridgeline.client.Position;
 import io.ridgeline.client.Query;
 import io.ridgeline.client.RidgelineClient;
@@ -96,14 +97,13 @@ class FrozenNodeIT {
         calls.put(
                 "schemas",
                 (client, own) -> client.schemas().register(own, SchemaDefinition.avro("\"int\"")));
-        calls.put("status", (client, _) -> client.status());
+        calls.put("status", (client, _) -> Admin.of(client).status());
         calls.put(
                 "monitoring",
-                (client, _) -> assertThat(client.monitoring().nodes().byNode()).isNotEmpty());
-        calls.put(
-                "command",
-                (client, _) -> assertThat(client.operations().finishUpgrade()).isEmpty());
-        calls.put("verification", (client, _) -> client.operations().verify(0, true));
+                (client, _) ->
+                        assertThat(Admin.of(client).monitoring().nodes().byNode()).isNotEmpty());
+        calls.put("command", (client, _) -> assertThat(Admin.of(client).finishUpgrade()).isEmpty());
+        calls.put("verification", (client, _) -> Admin.of(client).verify(0, true));
         return calls;
     }
 

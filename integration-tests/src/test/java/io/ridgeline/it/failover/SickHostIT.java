@@ -16,6 +16,7 @@ import io.kurrent.dbclient.proto.gossip.GossipGrpc;
 import io.kurrent.dbclient.proto.gossip.GossipOuterClass.MemberInfo;
 import io.kurrent.dbclient.proto.shared.Shared;
 import io.restassured.RestAssured;
+import io.ridgeline.admin.Admin;
 import io.ridgeline.api.v1.SubscribeFrame;
 import io.ridgeline.api.v1.SubscribeRequest;
 import io.ridgeline.client.RidgelineClient;
@@ -92,7 +93,9 @@ class SickHostIT {
     private static void coordinateOn(int node) {
         eventually(() -> {
             cluster.numbers().forEach(each -> assertThat(diagnoses(each)).isEmpty());
-            client.partitions().forEach(each -> client.operations().transfer(each, "n" + node));
+            client.lineage()
+                    .partitions()
+                    .forEach(each -> Admin.of(client).transfer(each, "n" + node));
             assertThat(cluster.coordinators(node).values()).containsOnly(node);
         });
     }

@@ -2,6 +2,7 @@ package io.ridgeline.it.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ridgeline.admin.Admin;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.it.chaos.NetworkProxy;
 import io.ridgeline.it.load.ClusterLoad;
@@ -51,8 +52,9 @@ class SlowDatabaseIT {
                         PATIENCE,
                         () -> {
                             assertThat(Findings.diagnoses(cluster.node(1))).isEmpty();
-                            client.partitions()
-                                    .forEach(each -> client.operations().transfer(each, "n1"));
+                            client.lineage()
+                                    .partitions()
+                                    .forEach(each -> Admin.of(client).transfer(each, "n1"));
                             assertThat(cluster.coordinators(2).values()).containsOnly(1);
                         });
                 load.awaitMore(200);

@@ -12,6 +12,7 @@ import static io.ridgeline.it.fronts.Gap.TYPED_POSITIONS;
 import static io.ridgeline.it.fronts.Gap.TYPED_VALUES;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ridgeline.admin.Admin;
 import io.ridgeline.client.AppendResult;
 import io.ridgeline.client.Erase;
 import io.ridgeline.client.EventData;
@@ -638,7 +639,7 @@ class FrontsIT {
         Awaitility.await()
                 .atMost(PATIENCE)
                 .until(() ->
-                        client.monitoring().subscribers().byNode().values().stream()
+                        Admin.of(client).monitoring().subscribers().byNode().values().stream()
                                 .allMatch(List::isEmpty));
         CompletableFuture<Seen> first =
                 GrpcDriver.call(() -> {

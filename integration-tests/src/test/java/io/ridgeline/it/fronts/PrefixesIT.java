@@ -3,6 +3,8 @@ package io.ridgeline.it.fronts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ridgeline.admin.Admin;
+import io.ridgeline.admin.Users;
 import io.ridgeline.api.v1.NodeDetails;
 import io.ridgeline.api.v1.UserInfo;
 import io.ridgeline.client.AccessDeniedException;
@@ -12,7 +14,6 @@ import io.ridgeline.client.RetentionRule;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
 import io.ridgeline.client.Subscription;
-import io.ridgeline.client.Users;
 import io.ridgeline.it.fronts.Driver.Kind;
 import io.ridgeline.it.fronts.Driver.Option;
 import io.ridgeline.it.fronts.Driver.Seen;
@@ -191,7 +192,7 @@ class PrefixesIT {
                 JavaDriver root = JavaDriver.connect(guarded.port(), rootToken);
                 JavaDriver old = JavaDriver.connect(guarded.port(), oldToken);
                 JavaDriver added = JavaDriver.connect(guarded.port(), newToken)) {
-            root.client()
+            Admin.of(root.client())
                     .users()
                     .add(
                             UserInfo.newBuilder()
@@ -214,7 +215,7 @@ class PrefixesIT {
         Awaitility.await()
                 .atMost(PATIENCE)
                 .untilAsserted(() ->
-                        assertThat(asked.monitoring().nodes().byNode().values())
+                        assertThat(Admin.of(asked).monitoring().nodes().byNode().values())
                                 .flatMap(NodeDetails::getFindingsList)
                                 .anyMatch(finding ->
                                         finding.getCode().equals("PREFIX_WITH_STAR")

@@ -4,6 +4,7 @@ import static io.ridgeline.it.groups.GroupTesting.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ridgeline.admin.Admin;
 import io.ridgeline.client.Erase;
 import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.EventIterator;
@@ -116,7 +117,7 @@ class AdvanceGroupIT {
         client.trim(name + "-trimmed").tombstone().send();
         client.trim(name + "-other").upTo(0).send();
         client.erasures().erase(Erase.stream(name + "-erased"));
-        client.operations()
+        Admin.of(client)
                 .skip(
                         client.read(Source.stream(name + "-skipped")).first().orElseThrow(),
                         "a test");

@@ -5,6 +5,7 @@ import static io.ridgeline.it.groups.GroupTesting.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.ridgeline.admin.Admin;
 import io.ridgeline.client.Erase;
 import io.ridgeline.client.Group;
 import io.ridgeline.client.GroupMember;
@@ -133,7 +134,7 @@ class RemovalsIT {
             case FORCED_TRIM -> client.trim(stream).upTo(0).force().send();
             case FORCED_TOMBSTONE -> client.trim(stream).tombstone().force().send();
             case SKIP ->
-                    client.operations()
+                    Admin.of(client)
                             .skip(
                                     client.read(Source.stream(stream)).stream().toList().getFirst(),
                                     "a test");

@@ -19,9 +19,10 @@ import io.kurrent.dbclient.StreamNotFoundException;
 import io.kurrent.dbclient.SubscribeToStreamOptions;
 import io.kurrent.dbclient.Subscription;
 import io.kurrent.dbclient.SubscriptionListener;
+import io.ridgeline.admin.Admin;
+import io.ridgeline.admin.LayoutChange;
 import io.ridgeline.client.Append;
 import io.ridgeline.client.Erase;
-import io.ridgeline.client.LayoutChange;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.RidgelineException;
 import io.ridgeline.client.Source;
@@ -172,7 +173,7 @@ class LinkStreamsIT {
         Awaitility.await()
                 .atMost(PATIENCE)
                 .ignoreExceptionsInstanceOf(RidgelineException.class)
-                .untilAsserted(() -> client.operations().changeLayout(LayoutChange.split(parent)));
+                .untilAsserted(() -> Admin.of(client).changeLayout(LayoutChange.split(parent)));
         append("order", 10, 30, links);
         for (KurrentDBClient kurrent : clients) {
             assertLinks(kurrent, "$ce-order", links);

@@ -2,8 +2,9 @@ package io.ridgeline.it.layout;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ridgeline.admin.Admin;
+import io.ridgeline.admin.LayoutStatus;
 import io.ridgeline.client.Expect;
-import io.ridgeline.client.LayoutStatus;
 import io.ridgeline.client.Position;
 import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RidgelineClient;
@@ -44,7 +45,7 @@ class ChangeBucketsIT {
                 succeeds(old, "backup", "create", backups);
                 succeeds(larger, "restore", backups);
 
-                assertThat(client.operations().layout().partitions())
+                assertThat(Admin.of(client).layout().partitions())
                         .extracting(LayoutStatus.Partition::bucket)
                         .containsOnly(0, 1, 2, 3);
                 assertThat(events(client, Position.START))

@@ -4,15 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.ridgeline.admin.Admin;
+import io.ridgeline.admin.LayoutChange;
+import io.ridgeline.admin.LayoutStatus;
 import io.ridgeline.api.v1.ChangeLayoutRequest;
 import io.ridgeline.api.v1.GetStatusRequest;
 import io.ridgeline.api.v1.MoveReplica;
 import io.ridgeline.api.v1.PartitionStatus;
 import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.EventHandler;
-import io.ridgeline.client.LayoutChange;
-import io.ridgeline.client.LayoutStatus;
-import io.ridgeline.client.Operations;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.RidgelineException;
 import io.ridgeline.client.Source;
@@ -72,7 +72,7 @@ class LayoutIT {
         }
     }
 
-    private static void refusalsAndDryRunsChangeNothing(Cli cli, Operations operations) {
+    private static void refusalsAndDryRunsChangeNothing(Cli cli, Admin operations) {
         assertThatThrownBy(() -> operations.changeLayout(LayoutChange.remove("n1")))
                 .isInstanceOfSatisfying(
                         RidgelineException.class,
@@ -86,7 +86,7 @@ class LayoutIT {
         assertThat(operations.layout().version()).isZero();
     }
 
-    private static void addReplaceAndRemove(LocalCluster cluster, Operations operations) {
+    private static void addReplaceAndRemove(LocalCluster cluster, Admin operations) {
         changeAndWatchCopies(cluster, operations, LayoutChange.add("n4", "n5"));
         assertThat(List.of(1, 2, 3, 4, 5)).allMatch(each -> cluster.partitionsOf(each).size() == 6);
         awaitPreferredCoordinators(operations);
@@ -105,7 +105,7 @@ class LayoutIT {
 
     /// Whenever it looks, three replicas of each partition have all events from before the change.
     private static void changeAndWatchCopies(
-            LocalCluster cluster, Operations operations, LayoutChange change) {
+            LocalCluster cluster, Admin operations, LayoutChange change) {
         Map<Integer, Long> confirmed = new HashMap<>();
         replicas(cluster)
                 .forEach(each ->
@@ -137,8 +137,7 @@ class LayoutIT {
                 .toList();
     }
 
-    private static void moveWhileTheCoordinatorIsKilled(
-            LocalCluster cluster, Operations operations) {
+    private static void moveWhileTheCoordinatorIsKilled(LocalCluster cluster, Admin operations) {
         LayoutStatus layout = awaitPreferredCoordinators(operations);
         String executor = layout.partitions().getLast().coordinator();
         LayoutStatus.Partition moved =
@@ -266,7 +265,7 @@ class LayoutIT {
     /// Runs changes while clients write and subscribe, and checks all events afterwards. The
     /// clients are given only the address of the first node.
     private static void underLoad(
-            LocalCluster cluster, int replicas, BiConsumer<Operations, ClusterLoad> changes) {
+            LocalCluster cluster, int replicas, BiConsumer<Admin, ClusterLoad> changes) {
         String first = "127.0.0.1:" + cluster.node(1).port();
         Map<Integer, Long> received = new ConcurrentHashMap<>();
         EventHandler withoutGaps =
@@ -279,7 +278,7 @@ class LayoutIT {
                 Subscription subscription = client.subscribe(Source.all()).start(withoutGaps)) {
             cluster.logOnFailure(() -> {
                 load.awaitMore(200);
-                changes.accept(client.operations(), load);
+                changes.accept(Admin.of(client), load);
                 load.awaitMore(200);
                 load.finish();
                 assertThat(load.failures()).isEmpty();
@@ -304,7 +303,7 @@ class LayoutIT {
         }
     }
 
-    private static LayoutStatus awaitPreferredCoordinators(Operations operations) {
+    private static LayoutStatus awaitPreferredCoordinators(Admin operations) {
         return await(
                 operations,
                 layout ->
@@ -313,7 +312,7 @@ class LayoutIT {
                                         each.coordinator().equals(each.nodes().getFirst())));
     }
 
-    private static LayoutStatus await(Operations operations, Predicate<LayoutStatus> condition) {
+    private static LayoutStatus await(Admin operations, Predicate<LayoutStatus> condition) {
         return Awaitility.await()
                 .atMost(PATIENCE)
                 .pollInterval(Duration.ofMillis(250))

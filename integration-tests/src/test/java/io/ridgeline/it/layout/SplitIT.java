@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.ridgeline.admin.Admin;
+import io.ridgeline.admin.LayoutChange;
+import io.ridgeline.admin.LayoutStatus;
 import io.ridgeline.api.v1.AppendRequest;
 import io.ridgeline.api.v1.Consistency;
 import io.ridgeline.api.v1.ListStreamsRequest;
@@ -13,8 +16,6 @@ import io.ridgeline.api.v1.Subscriber;
 import io.ridgeline.client.AppendResult;
 import io.ridgeline.client.EventData;
 import io.ridgeline.client.EventHandler;
-import io.ridgeline.client.LayoutChange;
-import io.ridgeline.client.LayoutStatus;
 import io.ridgeline.client.Position;
 import io.ridgeline.client.Query;
 import io.ridgeline.client.QueryConflictException;
@@ -203,7 +204,7 @@ class SplitIT {
                                             Thread::startVirtualThread))
                             .toList();
             try {
-                client.operations().changeLayout(LayoutChange.split(0));
+                Admin.of(client).changeLayout(LayoutChange.split(0));
                 awaitSettled(3);
             } finally {
                 isDone.set(true);
@@ -232,7 +233,7 @@ class SplitIT {
         /// The end takes at least a heartbeat after the plan, so the successor usually appends it.
         private void splitAndKillBeforeTheEnd() {
             int coordinator = number(partition(2).coordinator());
-            client.operations().changeLayout(LayoutChange.split(2));
+            Admin.of(client).changeLayout(LayoutChange.split(2));
             cluster.kill(coordinator);
             await(layout ->
                     layout.partition(5)
@@ -244,7 +245,7 @@ class SplitIT {
 
         private void splitAndKillAfterTheEnd() {
             int coordinator = number(partition(3).coordinator());
-            client.operations().changeLayout(LayoutChange.split(3));
+            Admin.of(client).changeLayout(LayoutChange.split(3));
             Awaitility.await("the end of the parent")
                     .atMost(PATIENCE)
                     .pollInterval(Duration.ofMillis(1))
@@ -262,7 +263,7 @@ class SplitIT {
         private void mergeAndKillAReplica() {
             List<String> newNodes = new ArrayList<>(partition(4).nodes());
             newNodes.removeAll(partition(1).nodes());
-            client.operations().changeLayout(LayoutChange.merge(4, 1));
+            Admin.of(client).changeLayout(LayoutChange.merge(4, 1));
             cluster.kill(number(newNodes.getFirst()));
             cluster.restart(number(newNodes.getFirst()));
             awaitSettled(8);
@@ -275,12 +276,12 @@ class SplitIT {
                             .filter(number -> !cluster.partitionsOf(number).contains(0))
                             .findFirst()
                             .orElseThrow();
-            client.operations()
+            Admin.of(client)
                     .changeLayout(
                             LayoutChange.move(8, partition(8).nodes().getFirst(), "n" + target));
             awaitSettled(8);
             assertThat(cluster.partitionsOf(target)).containsExactly(0, 1, 2, 4, 8);
-            client.operations().transfer(8, "n" + target);
+            Admin.of(client).transfer(8, "n" + target);
         }
 
         private void resumesWithoutGapsOrDuplicates(Position checkpoint) {
@@ -356,7 +357,7 @@ class SplitIT {
             return Awaitility.await()
                     .atMost(PATIENCE)
                     .pollInterval(Duration.ofMillis(100))
-                    .until(client.operations()::layout, condition);
+                    .until(Admin.of(client)::layout, condition);
         }
 
         private static int number(String node) {
@@ -456,7 +457,7 @@ class SplitIT {
             assertThat(versions(client.read(Source.key(FOLLOWED)))).containsExactly(3L, 4L);
             assertThat(events(client.read(Source.all()))).hasSize(STREAMS.size() + 1);
             assertThat(client.get(first.id())).isEmpty();
-            assertThat(client.operations().health().findings()).isEmpty();
+            assertThat(Admin.of(client).health().findings()).isEmpty();
         }
     }
 
@@ -468,7 +469,12 @@ class SplitIT {
                 .atMost(PATIENCE)
                 .untilAsserted(() ->
                         assertThat(
-                                        client.monitoring().subscribers().byNode().values().stream()
+                                        Admin.of(client)
+                                                .monitoring()
+                                                .subscribers()
+                                                .byNode()
+                                                .values()
+                                                .stream()
                                                 .flatMap(List::stream))
                                 .extracting(Subscriber::getName, Subscriber::getLagEvents)
                                 .containsExactly(tuple("late", 0L)));

@@ -3,14 +3,15 @@ package io.ridgeline.it.layout;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ridgeline.admin.Admin;
+import io.ridgeline.admin.LayoutChange;
+import io.ridgeline.admin.QuorumRecovery;
+import io.ridgeline.admin.RecoveryPlan;
 import io.ridgeline.api.v1.GetStatusResponse;
 import io.ridgeline.client.ErrorCode;
-import io.ridgeline.client.LayoutChange;
 import io.ridgeline.client.PendingTimer;
 import io.ridgeline.client.Position;
-import io.ridgeline.client.QuorumRecovery;
 import io.ridgeline.client.RecordedEvent;
-import io.ridgeline.client.RecoveryPlan;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.RidgelineException;
 import io.ridgeline.client.SchemaDefinition;
@@ -63,8 +64,8 @@ class SplitRecoveryIT {
                 rejoin(cli, client, "n1");
                 rejoin(cli, client, "n2");
                 AWAIT.untilAsserted(() -> {
-                    assertThat(client.operations().layout().settled()).isTrue();
-                    assertThat(client.operations().health().findings())
+                    assertThat(Admin.of(client).layout().settled()).isTrue();
+                    assertThat(Admin.of(client).health().findings())
                             .allMatch(finding -> finding.code().equals("RECOVERED"));
                 });
 
@@ -122,7 +123,7 @@ class SplitRecoveryIT {
             assertThat(status.getPartitions(0).getWatermark()).isZero();
         });
         cluster.kill(3);
-        client.operations().changeLayout(LayoutChange.split(0));
+        Admin.of(client).changeLayout(LayoutChange.split(0));
         AWAIT.until(() ->
                 client.append(STREAM + "-probe").event("Probed", "{}").send().partition() > 0);
         Duration delay = Duration.ofDays(30);
@@ -141,7 +142,7 @@ class SplitRecoveryIT {
         cluster.launch(3);
         AWAIT.ignoreExceptions()
                 .untilAsserted(() -> {
-                    QuorumRecovery recovery = client.operations().recovery();
+                    QuorumRecovery recovery = Admin.of(client).recovery();
                     RecoveryPlan plan = recovery.plan(recovery.unavailablePartitions(), null);
                     assertThat(plan.steps()).hasSize(2);
                     assertThat(recovery.recover(plan, "test")).isEmpty();
@@ -151,7 +152,7 @@ class SplitRecoveryIT {
 
     private static void rejoin(Cli cli, RidgelineClient client, String node) {
         AWAIT.until(
-                () -> client.operations().recovery().fencedPartitions(node),
+                () -> Admin.of(client).recovery().fencedPartitions(node),
                 fenced -> fenced.size() == 4);
         cli.lines(
                 "partition",
@@ -164,7 +165,7 @@ class SplitRecoveryIT {
                 "--export",
                 node + "-parent.jsonl");
         AWAIT.until(() ->
-                client.operations().health().findings().stream()
+                Admin.of(client).health().findings().stream()
                         .noneMatch(finding ->
                                 finding.node().equals(node) && finding.partition() == 0));
         cli.lines(

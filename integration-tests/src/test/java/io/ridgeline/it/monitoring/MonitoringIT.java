@@ -12,6 +12,9 @@ import io.opentelemetry.api.trace.SpanContext;
 import io.opentelemetry.api.trace.TraceFlags;
 import io.opentelemetry.api.trace.TraceState;
 import io.restassured.RestAssured;
+import io.ridgeline.admin.Admin;
+import io.ridgeline.admin.LayoutChange;
+import io.ridgeline.admin.ReplicaAction;
 import io.ridgeline.api.v1.EventStoreGrpc;
 import io.ridgeline.api.v1.GetNodeDetailsRequest;
 import io.ridgeline.api.v1.HealthFinding;
@@ -19,8 +22,6 @@ import io.ridgeline.api.v1.NodeDetails;
 import io.ridgeline.api.v1.Subscriber;
 import io.ridgeline.api.v1.TransferPartitionRequest;
 import io.ridgeline.client.GroupMember;
-import io.ridgeline.client.LayoutChange;
-import io.ridgeline.client.ReplicaAction;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
 import io.ridgeline.client.Subscription;
@@ -118,9 +119,9 @@ class MonitoringIT {
     @BeforeEach
     void coordinateOnTheFirstNode() {
         eventually(() -> {
-            assertThat(client.operations().health().findings()).isEmpty();
+            assertThat(Admin.of(client).health().findings()).isEmpty();
             IntStream.range(0, PARTITIONS)
-                    .forEach(partition -> client.operations().transfer(partition, "n1"));
+                    .forEach(partition -> Admin.of(client).transfer(partition, "n1"));
             assertThat(cluster.coordinators(2).values()).containsOnly(1);
         });
     }
@@ -277,7 +278,7 @@ class MonitoringIT {
 
             IntStream.range(0, PARTITIONS)
                     .forEach(partition ->
-                            eventually(() -> client.operations().transfer(partition, "n3")));
+                            eventually(() -> Admin.of(client).transfer(partition, "n3")));
             awaitFinding(3, "GROUP_STREAMS_PARKED");
             eventually(() -> {
                 assertThat(nodesWithSeriesOf("mail")).containsExactly(3);
@@ -293,7 +294,12 @@ class MonitoringIT {
     private static void awaitSubscribers(Tuple... expected) {
         eventually(() ->
                 assertThat(
-                                client.monitoring().subscribers().byNode().values().stream()
+                                Admin.of(client)
+                                        .monitoring()
+                                        .subscribers()
+                                        .byNode()
+                                        .values()
+                                        .stream()
                                         .flatMap(List::stream))
                         .extracting(
                                 Subscriber::getName,
@@ -304,8 +310,8 @@ class MonitoringIT {
 
     @Test
     void auditRecordsSurviveAKill() {
-        eventually(() -> client.operations().changeReplica(0, "n3", ReplicaAction.DRAIN, true));
-        client.operations().transfer(0, "n3");
+        eventually(() -> Admin.of(client).changeReplica(0, "n3", ReplicaAction.DRAIN, true));
+        Admin.of(client).transfer(0, "n3");
         assertThatThrownBy(() ->
                         cluster.node(1)
                                 .admin()
@@ -318,7 +324,8 @@ class MonitoringIT {
         try {
             awaitFinding(2, "NODE_UNREACHABLE");
             eventually(() ->
-                    assertThat(client.monitoring().nodes().failures()).containsOnlyKeys("n1"));
+                    assertThat(Admin.of(client).monitoring().nodes().failures())
+                            .containsOnlyKeys("n1"));
         } finally {
             cluster.restart(1);
         }
@@ -337,7 +344,7 @@ class MonitoringIT {
 
     @Test
     void theArchiveDescribesAllNodesWithoutSecrets() throws IOException {
-        eventually(() -> assertThat(client.monitoring().nodes().byNode()).hasSize(3));
+        eventually(() -> assertThat(Admin.of(client).monitoring().nodes().byNode()).hasSize(3));
         cli().json("diagnostics", "--output", FOLDER.resolve("report.zip").toString());
         Map<String, String> expected =
                 Map.of(
@@ -481,7 +488,8 @@ class MonitoringIT {
     @Test
     void prometheusHasDataForAllAlertsAndPanels() throws IOException {
         String dashboard =
-                Files.readString(TestEnvironment.root().resolve("dist/deploy/grafana/ridgeline.json"));
+                Files.readString(
+                        TestEnvironment.root().resolve("dist/deploy/grafana/ridgeline.json"));
         List<String> queries =
                 new ArrayList<>(find("(ridgeline_\\w+(\\{.*?})?)", Files.readString(ALERTS)));
         Outcome.parse(dashboard)
@@ -524,7 +532,7 @@ class MonitoringIT {
                 Files.readString(TestEnvironment.root().resolve("docs/operating/runbooks.md"));
         assertThat(find("## (\\w+)", runbooks))
                 .isEqualTo(find("alert: (\\w+)", Files.readString(ALERTS)));
-        eventually(() -> client.operations().planLayout(LayoutChange.balance()));
+        eventually(() -> Admin.of(client).planLayout(LayoutChange.balance()));
         client.group("billing").type("Never").create();
         assertThat(find("(?m)^  ridgeline (.*)", runbooks))
                 .isNotEmpty()

@@ -2,6 +2,7 @@ package io.ridgeline.it.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ridgeline.admin.Admin;
 import io.ridgeline.api.v1.GetNodeDetailsRequest;
 import io.ridgeline.api.v1.HealthFinding;
 import io.ridgeline.client.RidgelineClient;
@@ -23,7 +24,7 @@ public final class Findings {
     public static void await(RidgelineClient client, String code, String node) {
         polling()
                 .untilAsserted(() ->
-                        assertThat(client.operations().health().findings())
+                        assertThat(Admin.of(client).health().findings())
                                 .anyMatch(finding ->
                                         finding.code().equals(code)
                                                 && finding.node().equals(node)));
@@ -55,7 +56,7 @@ public final class Findings {
     public static void awaitHealthy(RidgelineClient client) {
         polling()
                 .untilAsserted(() ->
-                        assertThat(client.operations().health().findings())
+                        assertThat(Admin.of(client).health().findings())
                                 .allMatch(finding -> finding.code().equals("RECOVERED")));
     }
 

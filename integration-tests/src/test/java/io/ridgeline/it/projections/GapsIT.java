@@ -6,6 +6,7 @@ import static io.ridgeline.it.projections.Accounts.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.ridgeline.admin.Admin;
 import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.ParkedSelection;
 import io.ridgeline.client.Position;
@@ -56,7 +57,7 @@ class GapsIT {
     }
 
     private void skip(String account, long version) {
-        client.operations()
+        Admin.of(client)
                 .skip(
                         client.read(Source.stream(accounts.stream(account)))
                                 .from(version)

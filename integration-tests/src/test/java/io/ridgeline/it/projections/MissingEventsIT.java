@@ -10,15 +10,17 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaMethodCall;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.zaxxer.hikari.HikariDataSource;
+import io.ridgeline.admin.Admin;
+import io.ridgeline.admin.LayoutChange;
 import io.ridgeline.api.v1.AppendRequest;
 import io.ridgeline.api.v1.AppendResponse;
 import io.ridgeline.api.v1.NewEvent;
 import io.ridgeline.client.Aggregates;
 import io.ridgeline.client.Append;
+import io.ridgeline.client.ClientHooks;
 import io.ridgeline.client.Decisions;
 import io.ridgeline.client.Erase;
 import io.ridgeline.client.EventData;
-import io.ridgeline.client.LayoutChange;
 import io.ridgeline.client.MissingEventsException;
 import io.ridgeline.client.Position;
 import io.ridgeline.client.Query;
@@ -152,7 +154,7 @@ class MissingEventsIT {
         }
 
         void skip(long version) {
-            client.operations().skip(at(version), "a test");
+            Admin.of(client).skip(at(version), "a test");
         }
 
         void keepLast(int count) {
@@ -376,7 +378,7 @@ class MissingEventsIT {
         withSnapshots(allowed).load(subject.stream);
         await().atMost(PATIENCE)
                 .pollInterval(Duration.ofMillis(5))
-                .until(() -> client.appendsInFlight() == 0);
+                .until(() -> ClientHooks.of(client).appendsInFlight() == 0);
     }
 
     private Supplier<String> snapshot(Subject subject, Allowed allowed) {
@@ -559,7 +561,7 @@ class MissingEventsIT {
                 .event("Noted", "{}")
                 .send();
         client.trim("trimmed").partitionKey(key).keepLast(1).send();
-        client.operations()
+        Admin.of(client)
                 .skip(client.read(Source.stream("skipped", key)).first().orElseThrow(), "a test");
         client.erasures().erase(Erase.tag("owner", "erased"));
         client.erasures().erase(Erase.tag("by", "ann"));
@@ -630,8 +632,8 @@ class MissingEventsIT {
             }
             own.trim("trimmed-early").partitionKey("key").keepLast(1).send();
             own.erasures().erase(Erase.tag("first", "erased-early"));
-            own.operations().changeLayout(LayoutChange.split(0));
-            await().atMost(PATIENCE).until(() -> own.operations().layout().settled());
+            Admin.of(own).changeLayout(LayoutChange.split(0));
+            await().atMost(PATIENCE).until(() -> Admin.of(own).layout().settled());
             Decisions<Integer> counts = own.key("key").decisions(0, (count, _) -> count + 1);
             assertThat(counts.load(Query.ofTypes("trimmed-late", "erased-late"))).isEqualTo(4);
 

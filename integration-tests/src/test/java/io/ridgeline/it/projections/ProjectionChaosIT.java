@@ -5,8 +5,9 @@ import static io.ridgeline.it.projections.Accounts.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.ridgeline.admin.Admin;
+import io.ridgeline.admin.LayoutChange;
 import io.ridgeline.client.GroupStatus;
-import io.ridgeline.client.LayoutChange;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.projection.Projections;
 import io.ridgeline.client.projection.ReadModel;
@@ -74,11 +75,11 @@ class ProjectionChaosIT {
                                     instance -> instance.err().contains("waits for its database")));
             database.restart();
             awaitRounds();
-            client.operations().changeLayout(LayoutChange.split(random.nextInt(2)));
+            Admin.of(client).changeLayout(LayoutChange.split(random.nextInt(2)));
             replace(0, 2);
             replace(1, 2);
             replace(2, 2);
-            until(() -> assertThat(client.partitions()).hasSizeGreaterThan(2));
+            until(() -> assertThat(client.lineage().partitions()).hasSizeGreaterThan(2));
             for (boolean byStream : List.of(false, true)) {
                 until(() ->
                         Projections.of(client)

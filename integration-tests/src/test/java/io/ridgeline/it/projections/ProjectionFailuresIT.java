@@ -7,14 +7,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.ridgeline.admin.Admin;
+import io.ridgeline.admin.QuorumRecovery;
+import io.ridgeline.admin.RecoveryPlan;
 import io.ridgeline.client.Append;
 import io.ridgeline.client.Erase;
 import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.ParkedSelection;
 import io.ridgeline.client.Position;
-import io.ridgeline.client.QuorumRecovery;
 import io.ridgeline.client.RecordedEvent;
-import io.ridgeline.client.RecoveryPlan;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.micrometer.ClientMetrics;
 import io.ridgeline.client.projection.ProjectionBuilder;
@@ -491,7 +492,7 @@ class ProjectionFailuresIT {
             three.kill(1);
             three.kill(2);
             three.launch(3);
-            QuorumRecovery recovery = other.operations().recovery();
+            QuorumRecovery recovery = Admin.of(other).recovery();
             Supplier<RecoveryPlan> plan =
                     () -> recovery.plan(recovery.unavailablePartitions(), null);
             until(() -> assertThat(plan.get().steps()).hasSize(2));

@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.ridgeline.admin.Admin;
+import io.ridgeline.admin.Users;
 import io.ridgeline.api.v1.UserInfo;
 import io.ridgeline.client.AccessDeniedException;
 import io.ridgeline.client.Erase;
@@ -14,7 +16,6 @@ import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.ParkedSelection;
 import io.ridgeline.client.Position;
 import io.ridgeline.client.RidgelineClient;
-import io.ridgeline.client.Users;
 import io.ridgeline.client.projection.Fold;
 import io.ridgeline.client.projection.ProjectionBuilder;
 import io.ridgeline.client.projection.ProjectionVersion;
@@ -72,7 +73,8 @@ class ProjectionInteropIT {
     /// {@return a client that may only read the streams of some accounts}
     private static RidgelineClient readerOf(Accounts accounts) {
         String token = Users.newToken();
-        admin.users()
+        Admin.of(admin)
+                .users()
                 .add(
                         UserInfo.newBuilder()
                                 .setName(accounts.name)
@@ -170,7 +172,11 @@ class ProjectionInteropIT {
     }
 
     private static boolean isPurged(long sequence) {
-        var stored = admin.backups().read(admin.backups().point(0), sequence, sequence).getFirst();
+        var stored =
+                Admin.of(admin)
+                        .backups()
+                        .read(Admin.of(admin).backups().point(0), sequence, sequence)
+                        .getFirst();
         return Transaction.parse(stored.getPayload().asReadOnlyByteBuffer())
                 .firstEvent()
                 .isPurged();

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.zaxxer.hikari.HikariDataSource;
+import io.ridgeline.admin.Admin;
 import io.ridgeline.client.Erase;
 import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.ParkedSelection;
@@ -521,7 +522,7 @@ class ProjectionVersionsIT {
         client.trim("elsewhere").keepLast(0).send();
         client.trim(accounts.stream("a")).upTo(0).send();
         client.erasures().erase(Erase.stream(accounts.stream("erased")));
-        client.operations()
+        Admin.of(client)
                 .skip(
                         client.read(Source.stream(accounts.stream("skipped")))
                                 .first()

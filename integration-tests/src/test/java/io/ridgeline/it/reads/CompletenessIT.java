@@ -3,6 +3,7 @@ package io.ridgeline.it.reads;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.ridgeline.admin.Admin;
 import io.ridgeline.api.v1.TransferPartitionRequest;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.it.process.CommandTree;
@@ -163,7 +164,7 @@ class CompletenessIT {
                             .admin()
                             .transferPartition(
                                     TransferPartitionRequest.newBuilder().setNode("n1").build());
-                    assertThat(client.status().members())
+                    assertThat(Admin.of(client).status().members())
                             .hasSize(3)
                             .noneMatch(each -> each.clientAddress().isEmpty());
                 });

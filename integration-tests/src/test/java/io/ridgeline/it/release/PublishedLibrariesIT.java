@@ -223,7 +223,7 @@ class PublishedLibrariesIT {
         return new IsolatedMaven(folder.resolve("maven"), repository());
     }
 
-    /// {@return the artifact ids of the API, the client, the launcher and all adapters}
+    /// {@return the artifact ids of the API, the clients, the launcher and all adapters}
     private static List<String> libraries() throws IOException {
         List<String> libraries =
                 new ArrayList<>(
@@ -232,6 +232,7 @@ class PublishedLibrariesIT {
                                 "ridgeline-spi-tck",
                                 "ridgeline-api",
                                 "ridgeline-client",
+                                "ridgeline-admin",
                                 "ridgeline-launcher"));
         Path adapters = ROOT.resolve("clients");
         for (String module : XmlFile.read(adapters.resolve("pom.xml")).texts("//module")) {

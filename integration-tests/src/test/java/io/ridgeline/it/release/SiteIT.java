@@ -73,8 +73,7 @@ class SiteIT {
             browser.awaitText("article pre", "record Show(");
 
             browser.press(".md-tabs a[href*=javadoc]");
-            browser.press("main a[href$='client/package-summary.html']");
-            browser.press("main a[href='RidgelineClient.html']");
+            browser.press("main a[href$='client/RidgelineClient.html']");
             browser.awaitText("h1", "RidgelineClient");
         }
     }

@@ -2,13 +2,14 @@ package io.ridgeline.it.soak;
 
 import static io.ridgeline.it.soak.Activities.persistently;
 
+import io.ridgeline.admin.Admin;
+import io.ridgeline.admin.LayoutChange;
+import io.ridgeline.admin.Users;
 import io.ridgeline.api.v1.UserInfo;
 import io.ridgeline.client.AccessDeniedException;
-import io.ridgeline.client.LayoutChange;
 import io.ridgeline.client.Lineage;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
-import io.ridgeline.client.Users;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpResponse.BodyHandlers;
@@ -32,7 +33,8 @@ final class Chores implements AutoCloseable {
         this.endpoints = endpoints;
         client = endpoints.connect();
         partitions = client.lineage().live().size();
-        client.users()
+        Admin.of(client)
+                .users()
                 .add(
                         UserInfo.newBuilder().setName(USER).addRoles("reader").build(),
                         Users.newToken());
@@ -73,18 +75,18 @@ final class Chores implements AutoCloseable {
                 live.size() > partitions
                         ? LayoutChange.merge(parent, live.get(1))
                         : LayoutChange.split(parent);
-        persistently(() -> client.operations().changeLayout(change));
+        persistently(() -> Admin.of(client).changeLayout(change));
         Activities.await(
                 "the end of partition " + parent,
                 () ->
                         !client.lineage().live().contains(parent)
-                                && client.operations().layout().settled());
+                                && Admin.of(client).layout().settled());
     }
 
     /// Also opens and drops a connection with a subscription.
     private void rotateToken() throws Exception {
         String token = Users.newToken();
-        persistently(() -> client.users().rotate(USER, token, Duration.ZERO));
+        persistently(() -> Admin.of(client).users().rotate(USER, token, Duration.ZERO));
         Activities.await(
                 "a login with the new token",
                 () -> {

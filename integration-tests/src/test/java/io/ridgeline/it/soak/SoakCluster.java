@@ -2,6 +2,7 @@ package io.ridgeline.it.soak;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ridgeline.admin.Admin;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.it.chaos.Nemesis;
 import io.ridgeline.it.chaos.NetworkProxy;
@@ -112,7 +113,7 @@ final class SoakCluster implements AutoCloseable {
             Activities.await(
                     "intact replicas",
                     () ->
-                            client.operations().health().findings().stream()
+                            Admin.of(client).health().findings().stream()
                                     .allMatch(finding -> finding.code().equals("HOST_SICK")));
         }
     }
@@ -120,7 +121,7 @@ final class SoakCluster implements AutoCloseable {
     /// Requires that all replicas are equal, and that a replay has exactly the ledger.
     void requireLedger(Ledger ledger, Received replay) {
         try (RidgelineClient client = endpoints.connect()) {
-            client.operations()
+            Admin.of(client)
                     .verifyAll(
                             true,
                             report -> assertThat(report.isIntact()).as("%s", report).isTrue());

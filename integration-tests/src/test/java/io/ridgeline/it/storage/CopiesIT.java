@@ -3,6 +3,8 @@ package io.ridgeline.it.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ridgeline.admin.Admin;
+import io.ridgeline.admin.Users;
 import io.ridgeline.api.v1.UserInfo;
 import io.ridgeline.client.AppendResult;
 import io.ridgeline.client.Erase;
@@ -13,7 +15,6 @@ import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.RidgelineException;
 import io.ridgeline.client.Source;
-import io.ridgeline.client.Users;
 import io.ridgeline.it.process.ByteSearch;
 import io.ridgeline.it.process.Cli;
 import io.ridgeline.it.process.CommandTree;
@@ -92,7 +93,8 @@ class CopiesIT {
     @BeforeAll
     void restore() throws IOException {
         Files.writeString(folder.resolve("token"), admin);
-        source.users()
+        Admin.of(source)
+                .users()
                 .add(
                         UserInfo.newBuilder()
                                 .setName("ann")
@@ -101,7 +103,8 @@ class CopiesIT {
                                 .addStreams("**")
                                 .build(),
                         ann);
-        source.users()
+        Admin.of(source)
+                .users()
                 .add(
                         UserInfo.newBuilder().setName("gone").addRoles("reader").build(),
                         Users.newToken());
@@ -127,7 +130,7 @@ class CopiesIT {
                                 newest.firstSequence());
         good(sourceNode, "backup", "create", backups);
         source.erasures().erase(Erase.stream("customer"));
-        source.users().remove("gone");
+        Admin.of(source).users().remove("gone");
         good(sourceNode, "backup", "create", backups);
         restored = good(targetNode, "restore", backups, position);
     }
@@ -184,12 +187,15 @@ class CopiesIT {
     void theUsersOfTheNewestBackupComeBackOnRequest() {
         assertThat(restored).contains("left out 1 user of backup 2");
         good(targetNode, "restore", backups, position, "--users");
-        assertThat(target.users().list()).map(UserInfo::getName).containsExactly("ann", "root");
-        assertThat(target.users().list().getFirst().getStreamsList())
+        assertThat(Admin.of(target).users().list())
+                .map(UserInfo::getName)
+                .containsExactly("ann", "root");
+        assertThat(Admin.of(target).users().list().getFirst().getStreamsList())
                 .containsExactlyInAnyOrder("customer", "*");
         try (RidgelineClient reader = connect(targetNode, ann)) {
             assertThat(reader.range("customer", "").count()).isOne();
-            assertThatThrownBy(() -> reader.users().definitions()).hasMessageContaining("admin");
+            assertThatThrownBy(() -> Admin.of(reader).users().definitions())
+                    .hasMessageContaining("admin");
         }
     }
 
@@ -329,8 +335,7 @@ class CopiesIT {
                                         .first()
                                         .orElseThrow()
                                         .id()));
-        source.operations()
-                .skip(source.read(Source.stream("copy-1")).first().orElseThrow(), "a test");
+        Admin.of(source).skip(source.read(Source.stream("copy-1")).first().orElseThrow(), "a test");
         source.trim("copy-2").keepLast(1).send();
         source.trim("copy-3").keepLast(0).send();
         source.trim("copy-4").tombstone().send();

@@ -2,7 +2,8 @@ package io.ridgeline.it.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ridgeline.client.LayoutChange;
+import io.ridgeline.admin.Admin;
+import io.ridgeline.admin.LayoutChange;
 import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
@@ -112,8 +113,8 @@ class DamagedSplitIT {
     }
 
     private static void change(RidgelineClient client, LayoutChange change, int child) {
-        client.operations().changeLayout(change);
+        Admin.of(client).changeLayout(change);
         AWAIT.until(() ->
-                client.lineage().live().contains(child) && client.operations().layout().settled());
+                client.lineage().live().contains(child) && Admin.of(client).layout().settled());
     }
 }

@@ -6,8 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.kurrent.dbclient.KurrentDBClient;
 import io.kurrent.dbclient.KurrentDBConnectionString;
 import io.kurrent.dbclient.ReadStreamOptions;
+import io.ridgeline.admin.Admin;
+import io.ridgeline.admin.LayoutChange;
 import io.ridgeline.client.ErrorCode;
-import io.ridgeline.client.LayoutChange;
 import io.ridgeline.client.RetentionRule;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.RidgelineException;
@@ -93,7 +94,7 @@ class DamagedStateIT {
             overwriteSchemas(client);
             client.groups().resume("mail");
             // The children inherit the history of the loss, which is no new one.
-            client.operations().changeLayout(LayoutChange.split(0));
+            Admin.of(client).changeLayout(LayoutChange.split(0));
             Awaitility.await()
                     .atMost(PATIENCE)
                     .until(() -> !client.end(Source.key("$groups")).partitions().containsKey(0));

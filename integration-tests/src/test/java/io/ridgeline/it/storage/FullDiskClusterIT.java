@@ -3,6 +3,7 @@ package io.ridgeline.it.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.ridgeline.admin.Admin;
 import io.ridgeline.client.Erase;
 import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.RidgelineClient;
@@ -58,7 +59,7 @@ class FullDiskClusterIT {
         cluster.start();
         client.append("customer").event("Registered", "{}").send();
         eventually(() -> {
-            client.operations().transfer(0, "n1");
+            Admin.of(client).transfer(0, "n1");
             assertThat(cluster.coordinators(1)).containsEntry(0, 1);
         });
 

@@ -2,9 +2,10 @@ package io.ridgeline.it.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ridgeline.admin.Admin;
+import io.ridgeline.admin.LayoutChange;
 import io.ridgeline.client.Appender;
 import io.ridgeline.client.Erase;
-import io.ridgeline.client.LayoutChange;
 import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
@@ -221,8 +222,8 @@ class RebuildIT {
 
     private static void changeLayout(
             LocalCluster cluster, RidgelineClient client, LayoutChange change) {
-        client.operations().changeLayout(change);
+        Admin.of(client).changeLayout(change);
         cluster.eventually(
-                PATIENCE, () -> assertThat(client.operations().layout().settled()).isTrue());
+                PATIENCE, () -> assertThat(Admin.of(client).layout().settled()).isTrue());
     }
 }

@@ -4,11 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.ridgeline.admin.Admin;
+import io.ridgeline.admin.PartitionReport;
+import io.ridgeline.admin.PartitionReport.Replica;
+import io.ridgeline.admin.PartitionReport.State;
 import io.ridgeline.api.v1.Consistency;
 import io.ridgeline.api.v1.ReadStreamRequest;
-import io.ridgeline.client.PartitionReport;
-import io.ridgeline.client.PartitionReport.Replica;
-import io.ridgeline.client.PartitionReport.State;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.it.events.Requests;
 import io.ridgeline.it.events.StoredEvents;
@@ -96,7 +97,7 @@ class VerifyIT {
     }
 
     private static List<State> states(int partition, boolean dryRun) {
-        return client.operations().verify(partition, dryRun).replicas().stream()
+        return Admin.of(client).verify(partition, dryRun).replicas().stream()
                 .map(Replica::state)
                 .toList();
     }
@@ -138,7 +139,7 @@ class VerifyIT {
     void aDryRunUnderLoadNamesTheDamageAndTheNextStep() throws IOException {
         Cli cli = Cli.inThisJvm(FOLDER, cluster.node(3).port());
         int partition = damage(1, "reported");
-        client.operations().transfer(partition, "n1");
+        Admin.of(client).transfer(partition, "n1");
         try (ClusterLoad load = ClusterLoad.start(cluster.addresses(), 2, PATIENCE)) {
             load.awaitMore(50);
             Outcome dryRun = cli.run("partition", "verify", "--all", "--dry-run");
@@ -147,7 +148,7 @@ class VerifyIT {
                             "partition " + partition + ": n1 damaged, n2 intact, n3 intact;",
                             "n1: run 'ridgeline partition verify " + partition + "' to repair it");
             assertThat(dryRun.exit()).isEqualTo(1);
-            assertThat(client.operations().verify(partition, false))
+            assertThat(Admin.of(client).verify(partition, false))
                     .matches(PartitionReport::isIntact);
             load.finish();
             assertThat(load.failures()).isEmpty();
@@ -162,7 +163,7 @@ class VerifyIT {
     void theCoordinatorIsRepairedUnderLoad() throws IOException {
         Cli cli = Cli.inThisJvm(FOLDER, cluster.node(3).port());
         int partition = damage(1, "loaded");
-        client.operations().transfer(partition, "n1");
+        Admin.of(client).transfer(partition, "n1");
         try (ClusterLoad load = ClusterLoad.start(cluster.addresses(), 2, PATIENCE)) {
             load.awaitMore(50);
             JsonNode report = cli.json("partition", "verify", String.valueOf(partition));
@@ -181,11 +182,11 @@ class VerifyIT {
     void aFollowerIsRepairedAlthoughTheCoordinatorIsKilledHalfway() throws IOException {
         int partition = damage(2, "orphaned");
         assertThat(partition).as("a partition that is not verified first").isPositive();
-        client.operations().transfer(partition, "n1");
+        Admin.of(client).transfer(partition, "n1");
         try (ClusterLoad load = ClusterLoad.start(cluster.addresses(), 2, PATIENCE)) {
             load.awaitMore(50);
             List<PartitionReport> reports = new ArrayList<>();
-            client.operations()
+            Admin.of(client)
                     .verifyAll(
                             false,
                             report -> {

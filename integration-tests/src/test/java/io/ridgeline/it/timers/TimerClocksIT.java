@@ -5,6 +5,7 @@ import static io.ridgeline.it.timers.TimerTesting.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.ridgeline.admin.Admin;
 import io.ridgeline.it.process.LocalCluster;
 import io.ridgeline.it.process.Processes;
 import io.ridgeline.it.process.TestEnvironment;
@@ -41,13 +42,13 @@ class TimerClocksIT {
                     cluster.restart(node);
                 }
                 for (int node : List.of(1, 2)) {
-                    until(() -> store.client().operations().transfer(0, "n" + node));
+                    until(() -> Admin.of(store.client()).transfer(0, "n" + node));
                     store.awaitRound("order-1");
                 }
             }
             cluster.shiftClock(3, 40 * 3_600);
             cluster.restart(3);
-            until(() -> store.client().operations().transfer(0, "n3"));
+            until(() -> Admin.of(store.client()).transfer(0, "n3"));
 
             store.client().append("order-1").timer("payment", Instant.now(), "PaymentDue").send();
 

@@ -6,12 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.ridgeline.admin.Admin;
+import io.ridgeline.admin.LayoutChange;
 import io.ridgeline.client.Append;
 import io.ridgeline.client.AppendResult;
 import io.ridgeline.client.Erase;
 import io.ridgeline.client.EventData;
 import io.ridgeline.client.Expect;
-import io.ridgeline.client.LayoutChange;
 import io.ridgeline.client.PendingTimer;
 import io.ridgeline.client.Position;
 import io.ridgeline.client.Query;
@@ -343,12 +344,12 @@ class TimersIT {
         cluster.kill(coordinator);
         cluster.restart(coordinator);
         setMany(streams, Duration.ofSeconds(2), 300);
-        until(() -> client.operations().changeLayout(LayoutChange.split(partition)));
+        until(() -> Admin.of(client).changeLayout(LayoutChange.split(partition)));
         until(() -> assertThat(client.lineage().live()).doesNotContain(partition));
         setMany(streams, Duration.ofSeconds(2), 300);
         List<Integer> children = client.lineage().live().stream().sorted().toList().reversed();
         until(() ->
-                client.operations()
+                Admin.of(client)
                         .changeLayout(LayoutChange.merge(children.get(0), children.get(1))));
         until(() -> assertThat(client.lineage().live()).doesNotContain(children.getFirst()));
 

@@ -3,6 +3,7 @@ package io.ridgeline.it.workflows;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.ridgeline.admin.Admin;
 import io.ridgeline.client.Correlation;
 import io.ridgeline.client.Erase;
 import io.ridgeline.client.GroupStart;
@@ -233,7 +234,7 @@ class ProcessIT {
         assertThat(awaitParked(DECISIONS).stream()).isEqualTo("orders/inbox/7");
         await().atMost(PATIENCE).until(() -> runner.load("8").notes().equals(List.of("fine")));
         assertThat(runner.load("7").notes()).isEmpty();
-        client.operations().skip(read("in-7", "").getFirst(), "it is unreadable");
+        Admin.of(client).skip(read("in-7", "").getFirst(), "it is unreadable");
         client.groups().retry(DECISIONS, ParkedSelection.ALL);
         assertThat(notes("7")).containsExactly("next");
     }
@@ -246,7 +247,7 @@ class ProcessIT {
 
         assertThat(awaitParked(ROUTER).stream()).isEqualTo("in-bad");
         assertThat(read("orders/inbox/7", "orders/events/7")).isEmpty();
-        client.operations().skip(read("in-bad", "").getFirst(), "it is unreadable");
+        Admin.of(client).skip(read("in-bad", "").getFirst(), "it is unreadable");
         client.groups().retry(ROUTER, ParkedSelection.ALL);
         assertThat(notes("7")).containsExactly("one", "two");
     }
@@ -379,7 +380,7 @@ class ProcessIT {
         catchUp(ROUTER);
 
         client.erasures().erase(Erase.stream("in-erased"));
-        client.operations().skip(read("in-skipped", "").getFirst(), "a test");
+        Admin.of(client).skip(read("in-skipped", "").getFirst(), "a test");
         client.groups().resume(DECISIONS);
 
         assertThat(notes("7")).containsExactly("kept");

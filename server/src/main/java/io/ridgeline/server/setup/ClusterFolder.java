@@ -1,6 +1,6 @@
 package io.ridgeline.server.setup;
 
-import io.ridgeline.admin.SystemErrors;
+import io.ridgeline.input.SystemErrors;
 import io.ridgeline.runtime.access.UserFile;
 import io.ridgeline.runtime.provider.ProviderKind;
 import io.ridgeline.server.command.UsageException;

@@ -1,13 +1,13 @@
 package io.ridgeline.admin.json;
 
+import io.ridgeline.admin.ClusterHealth;
+import io.ridgeline.admin.LayoutStatus;
+import io.ridgeline.admin.NodeStatus;
+import io.ridgeline.admin.UpgradeStatus;
 import io.ridgeline.api.forms.Release;
 import io.ridgeline.client.AppendResult;
-import io.ridgeline.client.ClusterHealth;
-import io.ridgeline.client.LayoutStatus;
-import io.ridgeline.client.NodeStatus;
 import io.ridgeline.client.StreamPage;
 import io.ridgeline.client.StreamVersions;
-import io.ridgeline.client.UpgradeStatus;
 import java.util.List;
 import java.util.Map;
 

@@ -45,23 +45,23 @@ public final class JsonFields {
     }
 
     private static Object value(FieldDescriptor field, Object value) {
-        return switch (value) {
-            case List<?> entries when field.isMapField() -> {
-                FieldDescriptor keys = field.getMessageType().findFieldByName("key");
-                FieldDescriptor values = field.getMessageType().findFieldByName("value");
-                JsonFields map = new JsonFields();
-                for (Object entry : entries) {
-                    map.put(
-                            ((Message) entry).getField(keys).toString(),
-                            value(values, ((Message) entry).getField(values)));
-                }
-                yield map;
+        if (value instanceof List<?> entries && field.isMapField()) {
+            FieldDescriptor keys = field.getMessageType().findFieldByName("key");
+            FieldDescriptor values = field.getMessageType().findFieldByName("value");
+            JsonFields map = new JsonFields();
+            for (Object entry : entries) {
+                map.put(
+                        ((Message) entry).getField(keys).toString(),
+                        value(values, ((Message) entry).getField(values)));
             }
-            case List<?> elements -> elements.stream().map(each -> value(field, each)).toList();
-            case Integer number when field.getType() == FieldDescriptor.Type.UINT32 ->
-                    Integer.toUnsignedLong(number);
-            default -> value;
-        };
+            return map;
+        } else if (value instanceof List<?> elements) {
+            return elements.stream().map(each -> value(field, each)).toList();
+        } else if (value instanceof Integer number
+                && field.getType() == FieldDescriptor.Type.UINT32) {
+            return Integer.toUnsignedLong(number);
+        }
+        return value;
     }
 
     /// {@return an error, in the form that all commands print}
@@ -127,21 +127,26 @@ public final class JsonFields {
     }
 
     private static void write(JsonGenerator json, @Nullable Object value) throws IOException {
-        switch (value) {
-            case null -> json.writeNull();
-            case Number _, Boolean _ -> json.writeObject(value);
-            case JsonFields object -> object.write(json);
-            case EventJson event -> event.write(json);
-            case Map<?, ?> map -> of(map).write(json);
-            case Message message -> of(message).write(json);
-            case List<?> list -> {
-                json.writeStartArray();
-                for (Object each : list) {
-                    write(json, each);
-                }
-                json.writeEndArray();
+        if (value == null) {
+            json.writeNull();
+        } else if (value instanceof Number || value instanceof Boolean) {
+            json.writeObject(value);
+        } else if (value instanceof JsonFields object) {
+            object.write(json);
+        } else if (value instanceof EventJson event) {
+            event.write(json);
+        } else if (value instanceof Map<?, ?> map) {
+            of(map).write(json);
+        } else if (value instanceof Message message) {
+            of(message).write(json);
+        } else if (value instanceof List<?> list) {
+            json.writeStartArray();
+            for (Object each : list) {
+                write(json, each);
             }
-            default -> json.writeString(value.toString());
+            json.writeEndArray();
+        } else {
+            json.writeString(value.toString());
         }
     }
 }

@@ -144,7 +144,7 @@ public final class ServerSyntax {
     /// Adds all commands to a model that is not used for parsing, and may have some of them.
     public static void addAll(CommandSpec root) {
         for (ServerCommand command : ServerCommand.values()) {
-            add(command, root, (_, _) -> {});
+            add(command, root, (a, b) -> {});
         }
     }
 
@@ -219,7 +219,7 @@ public final class ServerSyntax {
             Stream.of(CLUSTER, USER, DEV)
                     .forEach(other ->
                             lines.add(
-                                    synopsis(other.commands().getFirst())
+                                    synopsis(other.commands().get(0))
                                             + "; see "
                                             + other.word
                                             + " --help"));

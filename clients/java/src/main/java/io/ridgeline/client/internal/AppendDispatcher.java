@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// Sends the appends from the [AppendQueue] over one [AppendPipeline] per node, retries them, and
 /// settles each exactly once. Everything but [#close] runs on the client's event loop, so no locks
 /// are needed.
-public final class AppendDispatcher {
+public final class AppendDispatcher implements AppendPipeline.Listener {
     private static final long TICK_MILLIS = 50;
     private static final long STALL_NANOS = Duration.ofSeconds(5).toNanos();
 
@@ -45,15 +45,15 @@ public final class AppendDispatcher {
     private final SendOrder order = new SendOrder();
 
     /// The appends that wait until a server has named its cluster. Until then, nothing is written.
-    private final Set<PendingAppend> early = new LinkedHashSet<>();
+    private final Set<PendingAppend<?>> early = new LinkedHashSet<>();
 
     private boolean hasMet;
     private boolean meeting;
     private int meetings;
 
     private final Map<Node, AppendPipeline> lanes = new LinkedHashMap<>();
-    private final Set<PendingAppend> alone = new LinkedHashSet<>();
-    private final Set<List<PendingAppend>> delayed =
+    private final Set<PendingAppend<?>> alone = new LinkedHashSet<>();
+    private final Set<List<PendingAppend<?>>> delayed =
             Collections.newSetFromMap(new IdentityHashMap<>());
 
     private boolean ticking;
@@ -91,9 +91,9 @@ public final class AppendDispatcher {
     /// Fails the appends in flight. Called on the event loop.
     public void failAll(String reason) {
         Failure failure = Failure.of(ErrorCode.CANCELLED, Outcome.NOTHING_HAPPENED, reason);
-        List<PendingAppend> all = new ArrayList<>();
+        List<PendingAppend<?>> all = new ArrayList<>();
         forEachLive(all::add);
-        for (PendingAppend pending : all) {
+        for (PendingAppend<?> pending : all) {
             pending.maybeDone |= pending.sentNanos != 0;
             settle(pending, failure);
         }
@@ -102,11 +102,11 @@ public final class AppendDispatcher {
     /// Takes over the submitted appends.
     ///
     /// @param oldest the first append; each links to the next one by [PendingAppend#below]
-    void takeOver(@Nullable PendingAppend oldest) {
+    void takeOver(@Nullable PendingAppend<?> oldest) {
         long now = System.nanoTime();
-        PendingAppend next = oldest;
+        PendingAppend<?> next = oldest;
         while (next != null) {
-            PendingAppend pending = next;
+            PendingAppend<?> pending = next;
             next = pending.below;
             pending.below = null;
             dispatch(pending, now);
@@ -121,7 +121,7 @@ public final class AppendDispatcher {
         }
     }
 
-    private void dispatch(PendingAppend pending, long now) {
+    private void dispatch(PendingAppend<?> pending, long now) {
         if (closed) {
             settle(
                     pending,
@@ -164,7 +164,7 @@ public final class AppendDispatcher {
         if (node == null) {
             Failure hopeless = nodes.hopeless(options.failFast());
             if (hopeless != null) {
-                List<PendingAppend> all = List.copyOf(early);
+                List<PendingAppend<?>> all = List.copyOf(early);
                 early.clear();
                 all.forEach(each -> settle(each, hopeless));
             } else {
@@ -209,15 +209,15 @@ public final class AppendDispatcher {
     private void onMet() {
         hasMet = true;
         long now = System.nanoTime();
-        List<PendingAppend> all = List.copyOf(early);
+        List<PendingAppend<?>> all = List.copyOf(early);
         early.clear();
         all.stream().filter(each -> !each.settled).forEach(each -> dispatch(each, now));
         flush();
     }
 
     /// Lets the appends go that waited for the end of this attempt.
-    private void leave(PendingAppend pending) {
-        Collection<PendingAppend> next = order.leave(pending);
+    private void leave(PendingAppend<?> pending) {
+        Collection<PendingAppend<?>> next = order.leave(pending);
         if (!next.isEmpty()) {
             long now = System.nanoTime();
             next.stream().filter(each -> !each.settled).forEach(each -> dispatch(each, now));
@@ -234,10 +234,8 @@ public final class AppendDispatcher {
         return lane;
     }
 
-    /// Settles an append that succeeded.
-    ///
-    /// @param message contains an `AppendResponse` at the given place
-    void appended(PendingAppend pending, byte[] message, int offset, int length) {
+    @Override
+    public void appended(PendingAppend<?> pending, byte[] message, int offset, int length) {
         session.noteAppended(message, offset, length);
         leave(pending);
         if (!pending.settled) {
@@ -247,8 +245,8 @@ public final class AppendDispatcher {
         }
     }
 
-    /// Handles a refusal or an unknown outcome: retries the append, or settles it.
-    void failed(PendingAppend pending, Node node, Failure failure) {
+    @Override
+    public void failed(PendingAppend<?> pending, Node node, Failure failure) {
         if (pending.settled) {
             leave(pending);
             return;
@@ -278,15 +276,19 @@ public final class AppendDispatcher {
         leave(pending);
     }
 
-    /// Handles a lost connection. The outcome of the sent appends is unknown.
-    void lost(Node node, List<PendingAppend> sent, List<PendingAppend> unsent, Failure failure) {
+    @Override
+    public void lost(
+            Node node,
+            List<PendingAppend<?>> sent,
+            List<PendingAppend<?>> unsent,
+            Failure failure) {
         boolean isRefused = failure.isOfWholeCall();
-        for (PendingAppend pending : sent) {
+        for (PendingAppend<?> pending : sent) {
             pending.lostConnections += isRefused ? 0 : 1;
             pending.maybeDone |= !isRefused;
             pending.sentNanos = 0;
         }
-        List<PendingAppend> again = new ArrayList<>(sent);
+        List<PendingAppend<?>> again = new ArrayList<>(sent);
         again.addAll(unsent);
         again.removeIf(it -> it.settled);
         again.forEach(it -> it.lastFailure = failure);
@@ -317,7 +319,7 @@ public final class AppendDispatcher {
     /// Routes the append to the coordinator that a refusal names.
     ///
     /// @return whether it names another node
-    private boolean followHint(PendingAppend pending, Node node, Failure failure) {
+    private boolean followHint(PendingAppend<?> pending, Node node, Failure failure) {
         String address = failure.details().getOrDefault("coordinator_address", "");
         Node hinted =
                 address.isEmpty()
@@ -335,7 +337,7 @@ public final class AppendDispatcher {
     /// Routes the append around a node that cannot reach the coordinator.
     ///
     /// @return whether another node is usable now
-    private boolean detour(PendingAppend pending, Node node, Failure failure, long now) {
+    private boolean detour(PendingAppend<?> pending, Node node, Failure failure, long now) {
         long hint = failure.retryAfterMillis();
         long millis = hint > 0 ? hint : Backoff.millis(pending.attempts);
         nodes.backOff(
@@ -348,8 +350,8 @@ public final class AppendDispatcher {
         return nodes.forSlot(pending.slot, pending.attempts, now) != null;
     }
 
-    /// Learns the coordinator of a partition from an answer.
-    void learn(PartitionCoordinator coordinator) {
+    @Override
+    public void learn(PartitionCoordinator coordinator) {
         if (!nodes.learn(coordinator)) {
             refresher.refreshIfDue();
         }
@@ -361,7 +363,8 @@ public final class AppendDispatcher {
         refresher.refreshIfDue();
     }
 
-    private void retryOrSettle(PendingAppend pending, Failure failure, long now, long delayNanos) {
+    private void retryOrSettle(
+            PendingAppend<?> pending, Failure failure, long now, long delayNanos) {
         pending.lastFailure = failure;
         pending.maybeDone |= failure.outcome() == Outcome.UNKNOWN;
         if (failure.isTransient() && now + delayNanos - pending.deadlineNanos < 0) {
@@ -371,11 +374,11 @@ public final class AppendDispatcher {
         }
     }
 
-    private void later(List<PendingAppend> pendings, long delayNanos) {
+    private void later(List<PendingAppend<?>> pendings, long delayNanos) {
         if (pendings.isEmpty()) {
             return;
         }
-        List<PendingAppend> batch = List.copyOf(pendings);
+        List<PendingAppend<?>> batch = List.copyOf(pendings);
         delayed.add(batch);
         Timers.after(
                 loop,
@@ -383,7 +386,7 @@ public final class AppendDispatcher {
                 () -> {
                     delayed.remove(batch);
                     long now = System.nanoTime();
-                    for (PendingAppend pending : batch) {
+                    for (PendingAppend<?> pending : batch) {
                         if (!pending.settled) {
                             dispatch(pending, now);
                         }
@@ -393,7 +396,7 @@ public final class AppendDispatcher {
         tickLater();
     }
 
-    private void settle(PendingAppend pending, Failure failure) {
+    private void settle(PendingAppend<?> pending, Failure failure) {
         if (pending.settled) {
             return;
         }
@@ -406,7 +409,7 @@ public final class AppendDispatcher {
     /// Returns the final failure after an attempt with an unknown outcome. A copy of the request
     /// may still be on its way, so only a conflict that can never go away proves that nothing
     /// happened.
-    private static Failure afterUnknown(PendingAppend pending, Failure failure) {
+    private static Failure afterUnknown(PendingAppend<?> pending, Failure failure) {
         boolean lasting =
                 switch (failure.code()) {
                     case VERSION_CONFLICT ->
@@ -419,7 +422,7 @@ public final class AppendDispatcher {
         return lasting ? failure : failure.with(Outcome.UNKNOWN);
     }
 
-    private void sendAlone(PendingAppend pending, Node node) {
+    private void sendAlone(PendingAppend<?> pending, Node node) {
         alone.add(pending);
         pending.sentNanos = System.nanoTime();
         long left = Math.max(1, pending.deadlineNanos - pending.sentNanos);
@@ -437,7 +440,7 @@ public final class AppendDispatcher {
         call.halfClose();
     }
 
-    private void forEachLive(Consumer<PendingAppend> action) {
+    private void forEachLive(Consumer<PendingAppend<?>> action) {
         early.forEach(action);
         order.forEachWaiting(action);
         lanes.values().forEach(it -> it.forEach(action));
@@ -455,13 +458,13 @@ public final class AppendDispatcher {
     private void tick() {
         ticking = false;
         long now = System.nanoTime();
-        List<PendingAppend> late = new ArrayList<>();
+        List<PendingAppend<?>> late = new ArrayList<>();
         forEachLive(it -> {
             if (!it.settled && now - it.deadlineNanos >= 0) {
                 late.add(it);
             }
         });
-        for (PendingAppend pending : late) {
+        for (PendingAppend<?> pending : late) {
             pending.maybeDone |= pending.sentNanos != 0;
             settle(pending, timeout(pending));
         }
@@ -473,7 +476,7 @@ public final class AppendDispatcher {
         tickLater();
     }
 
-    private static Failure timeout(PendingAppend pending) {
+    private static Failure timeout(PendingAppend<?> pending) {
         Failure last = pending.lastFailure;
         if (last == null) {
             return Failure.of(ErrorCode.TIMEOUT, Outcome.NOTHING_HAPPENED, "no answer in time");
@@ -484,11 +487,11 @@ public final class AppendDispatcher {
 
     /// Receives the answer to an append with a call of its own.
     private final class Answer extends ClientCall.Listener<List<byte[]>> {
-        private final PendingAppend pending;
+        private final PendingAppend<?> pending;
         private final Node node;
         private byte @Nullable [] message;
 
-        Answer(PendingAppend pending, Node node) {
+        Answer(PendingAppend<?> pending, Node node) {
             this.pending = pending;
             this.node = node;
         }

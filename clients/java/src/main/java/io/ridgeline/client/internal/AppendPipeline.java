@@ -31,6 +31,27 @@ import org.jspecify.annotations.Nullable;
 /// calls and wake-ups on both sides. A full batch leaves as soon as the connection and the limit on
 /// unanswered bytes allow it.
 final class AppendPipeline {
+    /// Receives the answers of the node, on the client's thread.
+    interface Listener {
+        /// Settles an append that succeeded.
+        ///
+        /// @param message contains an `AppendResponse` at the given place
+        void appended(PendingAppend<?> pending, byte[] message, int offset, int length);
+
+        /// Handles a refusal or an unknown outcome: retries the append, or settles it.
+        void failed(PendingAppend<?> pending, Node node, Failure failure);
+
+        /// Handles a lost connection. The outcome of the sent appends is unknown.
+        void lost(
+                Node node,
+                List<PendingAppend<?>> sent,
+                List<PendingAppend<?>> unsent,
+                Failure failure);
+
+        /// Learns the coordinator of a partition from an answer.
+        void learn(PartitionCoordinator coordinator);
+    }
+
     private static final int MESSAGE_BYTES_MAX = 256 * 1024;
     private static final int MESSAGE_APPENDS_MAX = 1_000;
     private static final int UNANSWERED_BYTES_MAX = 8 * 1024 * 1024;
@@ -45,9 +66,9 @@ final class AppendPipeline {
 
     private final Node node;
     private final EventLoop loop;
-    private final AppendDispatcher dispatcher;
-    private final ArrayDeque<PendingAppend> queue = new ArrayDeque<>();
-    private final ArrayDeque<PendingAppend> unanswered = new ArrayDeque<>();
+    private final Listener listener;
+    private final ArrayDeque<PendingAppend<?>> queue = new ArrayDeque<>();
+    private final ArrayDeque<PendingAppend<?>> unanswered = new ArrayDeque<>();
 
     /// For each unanswered message, the total number of appends sent up to its end.
     private final ArrayDeque<Long> messageEnds = new ArrayDeque<>();
@@ -62,14 +83,14 @@ final class AppendPipeline {
     /// Distinguishes callbacks of the current call from late ones of earlier calls.
     private int generation;
 
-    AppendPipeline(Node node, EventLoop loop, AppendDispatcher dispatcher) {
+    AppendPipeline(Node node, EventLoop loop, Listener listener) {
         this.node = node;
         this.loop = loop;
-        this.dispatcher = dispatcher;
+        this.listener = listener;
         node.calls.addPipeline(() -> unanswered.isEmpty() ? queue.peek() : unanswered.peek());
     }
 
-    void enqueue(PendingAppend pending) {
+    void enqueue(PendingAppend<?> pending) {
         queue.add(pending);
         queuedBytes += pending.sizeBytes();
         node.calls.onRequest();
@@ -101,7 +122,7 @@ final class AppendPipeline {
         long now = System.nanoTime();
         int bytes = 0;
         while (parts.size() < MESSAGE_APPENDS_MAX) {
-            PendingAppend pending = queue.peek();
+            PendingAppend<?> pending = queue.peek();
             if (pending == null) {
                 break;
             }
@@ -162,7 +183,7 @@ final class AppendPipeline {
                     reader.advance(length);
                 } else if (field == COORDINATORS_FIELD_NUMBER) {
                     int length = reader.size();
-                    dispatcher.learn(decodeCoordinator(message, reader.position(), length));
+                    listener.learn(decodeCoordinator(message, reader.position(), length));
                     reader.advance(length);
                 } else {
                     reader.skip();
@@ -184,7 +205,7 @@ final class AppendPipeline {
     }
 
     private void onResult(byte[] message, int offset, int length) {
-        PendingAppend pending = unanswered.poll();
+        PendingAppend<?> pending = unanswered.poll();
         if (pending == null) {
             throw new MalformedProtoException("more answers than requests");
         }
@@ -194,16 +215,16 @@ final class AppendPipeline {
         for (int field = result.field(); field != 0; field = result.field()) {
             if (field == APPENDED_FIELD_NUMBER) {
                 int size = result.size();
-                dispatcher.appended(pending, message, result.position(), size);
+                listener.appended(pending, message, result.position(), size);
                 return;
             } else if (field == ERROR_FIELD_NUMBER) {
                 int size = result.size();
-                dispatcher.failed(pending, node, decodeError(message, result.position(), size));
+                listener.failed(pending, node, decodeError(message, result.position(), size));
                 return;
             }
             result.skip();
         }
-        dispatcher.failed(
+        listener.failed(
                 pending,
                 node,
                 Failure.of(
@@ -244,26 +265,26 @@ final class AppendPipeline {
         }
     }
 
-    /// Returns all appends to the dispatcher. The outcome of those that were sent is unknown.
+    /// Returns all appends to the listener. The outcome of those that were sent is unknown.
     private void lost(Failure failure) {
         call = null;
         open = false;
         generation++;
-        List<PendingAppend> sent = new ArrayList<>(unanswered);
-        List<PendingAppend> unsent = new ArrayList<>(queue);
+        List<PendingAppend<?>> sent = new ArrayList<>(unanswered);
+        List<PendingAppend<?>> unsent = new ArrayList<>(queue);
         unanswered.clear();
         queue.clear();
         messageEnds.clear();
         queuedBytes = 0;
         unansweredBytes = 0;
         answeredAppends = sentAppends;
-        dispatcher.lost(node, sent, unsent, failure);
+        listener.lost(node, sent, unsent, failure);
     }
 
     /// Ends the call if the node has not answered an append for too long, although the [Watchdog]
     /// sees no reason: its disk may hang.
     void checkStalled(long nowNanos, long stallNanos) {
-        PendingAppend oldest = unanswered.peek();
+        PendingAppend<?> oldest = unanswered.peek();
         if (oldest != null && nowNanos - oldest.sentNanos > stallNanos) {
             node.failed(nowNanos, false, node.address + " does not answer");
             cancel("no answer");
@@ -275,7 +296,7 @@ final class AppendPipeline {
         }
     }
 
-    void forEach(Consumer<PendingAppend> action) {
+    void forEach(Consumer<PendingAppend<?>> action) {
         unanswered.forEach(action);
         queue.forEach(action);
     }

@@ -15,7 +15,7 @@ public final class AppendQueue {
     private final InFlightLimit limit;
 
     /// The queued appends as a linked stack, the latest on top.
-    private final AtomicReference<@Nullable PendingAppend> submitted = new AtomicReference<>();
+    private final AtomicReference<@Nullable PendingAppend<?>> submitted = new AtomicReference<>();
 
     /// The queue in front of a dispatcher.
     public AppendQueue(EventLoop loop, AppendDispatcher dispatcher, InFlightLimit limit) {
@@ -28,7 +28,7 @@ public final class AppendQueue {
     ///
     /// @throws FailureException if there is no room in time, or the thread is interrupted
     /// @throws IllegalStateException on the event loop, which would wait for itself
-    public void put(PendingAppend append) {
+    public void put(PendingAppend<?> append) {
         if (loop.inEventLoop()) {
             throw new IllegalStateException(
                     "send() would block the client's own thread: use sendAsync()");
@@ -38,7 +38,7 @@ public final class AppendQueue {
     }
 
     /// Submits an append, or fails it if there is no room.
-    public void offer(PendingAppend append) {
+    public void offer(PendingAppend<?> append) {
         if (limit.tryAcquire(append.sizeBytes())) {
             submit(append);
         } else {
@@ -49,15 +49,15 @@ public final class AppendQueue {
     private void awaitRoom(int sizeBytes, long deadlineNanos) {
         try {
             if (!limit.acquire(sizeBytes, deadlineNanos)) {
-                throw overloaded().toException();
+                throw new FailureException(overloaded());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw Failure.of(
+            throw new FailureException(
+                    Failure.of(
                             ErrorCode.CANCELLED,
                             Outcome.NOTHING_HAPPENED,
-                            "interrupted before the append was sent")
-                    .toException();
+                            "interrupted before the append was sent"));
         }
     }
 
@@ -74,8 +74,8 @@ public final class AppendQueue {
     }
 
     /// Submits an append that has its room.
-    public void submit(PendingAppend append) {
-        PendingAppend top;
+    public void submit(PendingAppend<?> append) {
+        PendingAppend<?> top;
         do {
             top = submitted.get();
             append.below = top;
@@ -109,10 +109,10 @@ public final class AppendQueue {
     }
 
     private void handOver() {
-        PendingAppend top = submitted.getAndSet(null);
-        PendingAppend oldest = null;
+        PendingAppend<?> top = submitted.getAndSet(null);
+        PendingAppend<?> oldest = null;
         while (top != null) {
-            PendingAppend below = top.below;
+            PendingAppend<?> below = top.below;
             top.below = oldest;
             oldest = top;
             top = below;

@@ -35,7 +35,7 @@ public record EventLookup(
                     Failure reason = reason(failed);
                     return session.forget(reason)
                             ? find(id, partitionKey)
-                            : CompletableFuture.failedFuture(reason.toException());
+                            : CompletableFuture.failedFuture(new FailureException(reason));
                 });
     }
 
@@ -44,13 +44,14 @@ public record EventLookup(
                 GetEventRequest.newBuilder()
                         .setId(Ids.encode(id))
                         .setPartitionKey(partitionKey)
-                        .setVisible(PositionCodec.encode(visible(partitionKey)))
+                        .setVisible(visible(partitionKey).toMessage())
                         .build();
         return atOneNode(
                 request,
                 partitionKey.isEmpty()
-                        ? NodeSelector.forLookup(nodes, refresher)
-                        : NodeSelector.ofSlot(nodes, refresher, Slots.slotOf(partitionKey)));
+                        ? NodeSelector.forLookup(nodes, refresher::refreshIfDue)
+                        : NodeSelector.ofSlot(
+                                nodes, refresher::refresh, Slots.slotOf(partitionKey)));
     }
 
     private Position visible(String partitionKey) {
@@ -81,7 +82,7 @@ public record EventLookup(
                     if (reason.code() == ErrorCode.NOT_FOUND) {
                         return Optional.empty();
                     }
-                    throw reason.toException();
+                    throw new FailureException(reason);
                 });
     }
 }

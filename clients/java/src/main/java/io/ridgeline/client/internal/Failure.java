@@ -208,11 +208,6 @@ public record Failure(ErrorCode code, Outcome outcome, String message, Map<Strin
         }
     }
 
-    /// {@return an exception to throw inside the client}
-    public FailureException toException() {
-        return new FailureException(this);
-    }
-
     /// {@return whether the caller lacks a login or a right}
     boolean isDenied() {
         return code == ErrorCode.UNAUTHENTICATED || code == ErrorCode.PERMISSION_DENIED;

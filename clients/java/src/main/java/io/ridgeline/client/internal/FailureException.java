@@ -4,7 +4,7 @@ package io.ridgeline.client.internal;
 public final class FailureException extends RuntimeException {
     private final Failure failure;
 
-    FailureException(Failure failure) {
+    public FailureException(Failure failure) {
         super(failure.message());
         this.failure = failure;
     }

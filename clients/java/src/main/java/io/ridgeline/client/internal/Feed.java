@@ -53,6 +53,7 @@ public interface Feed extends AutoCloseable {
 
     /// {@return the exception for a feed that was closed or interrupted}
     static FailureException cancelled(String message) {
-        return Failure.of(ErrorCode.CANCELLED, Outcome.NOTHING_HAPPENED, message).toException();
+        return new FailureException(
+                Failure.of(ErrorCode.CANCELLED, Outcome.NOTHING_HAPPENED, message));
     }
 }

@@ -4,9 +4,6 @@ import io.ridgeline.api.v1.Consistency;
 import io.ridgeline.api.v1.ReadAllRequest;
 import io.ridgeline.client.Position;
 import io.ridgeline.client.Source;
-import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.UUID;
 
 /// Opens the feeds of reads and subscriptions.
 ///
@@ -24,7 +21,7 @@ public record FeedFactory(
     /// @param cursor the progress of the reader
     /// @param endless whether the feed continues after the last event, and retries without a limit
     public Feed open(Cursor cursor, Feed.Request request, boolean endless) {
-        return new RestoredPositionFeed(this, cursor, openSource(cursor, request, endless));
+        return new RestoredPositionFeed(session, cursor, openSource(cursor, request, endless));
     }
 
     /// {@return a position that can be merged with those of this client} Blocks to check one of
@@ -32,25 +29,20 @@ public record FeedFactory(
     ///
     /// @throws FailureException unless this cluster has the events up to the position
     public Position adopt(Position position) {
-        if (!isOfOtherCluster(position)) {
+        if (!session.isOfOtherCluster(position)) {
             return position;
         }
         try (Feed empty = openCheck(position)) {
             empty.drain();
         }
-        return inThisCluster(position);
-    }
-
-    boolean isOfOtherCluster(Position position) {
-        UUID own = session.cluster().id();
-        return own != null && position.cluster() != null && !own.equals(position.cluster());
+        return session.inThisCluster(position);
     }
 
     /// {@return a read without events, which fails if a partition refuses the position}
     private Feed openCheck(Position position) {
         ReadAllRequest request =
                 ReadAllRequest.newBuilder()
-                        .setAfter(PositionCodec.encode(position))
+                        .setAfter(position.toMessage())
                         .setConsistency(Consistency.LOCAL)
                         .setLimit(0)
                         .build();
@@ -60,32 +52,32 @@ public record FeedFactory(
                 false);
     }
 
-    /// Translates a checked position of the original cluster. Restored events belong to history 0.
-    Position inThisCluster(Position position) {
-        SortedMap<Integer, Position.Place> places = new TreeMap<>(position.partitions());
-        places.replaceAll((partition, place) -> new Position.Place(0, place.sequence()));
-        return new Position(session.cluster().id(), places);
-    }
-
     private Feed openSource(Cursor cursor, Feed.Request request, boolean endless) {
         OrderedPlace order = cursor.order();
         return cursor.source instanceof Source.Everything
-                ? new MergedFeed(this, request, endless, order != null && order.isGuaranteed())
+                ? new MergedFeed(
+                        refresher,
+                        fromSingleNode(
+                                NodeSelector.forMerge(nodes, refresher::refreshIfDue),
+                                order != null && order.isGuaranteed(),
+                                request,
+                                endless))
                 : fromSingleNode(selector(cursor.source), false, request, endless);
     }
 
     /// {@return a selector for the nodes that hold a source within one partition}
     public NodeSelector selector(Source source) {
         if (source instanceof Source.OneStream one) {
-            return NodeSelector.ofSlot(nodes, refresher, Slots.slotOf(one));
+            return NodeSelector.ofSlot(
+                    nodes, refresher::refresh, Slots.slotOf(one.stream(), one.partitionKey()));
         } else if (source instanceof Source.OneKey one) {
-            return NodeSelector.ofSlot(nodes, refresher, Slots.slotOf(one.partitionKey()));
+            return NodeSelector.ofSlot(nodes, refresher::refresh, Slots.slotOf(one.partitionKey()));
         }
         return NodeSelector.ofPartition(
-                nodes, refresher, ((Source.OnePartition) source).partition());
+                nodes, refresher::refresh, ((Source.OnePartition) source).partition());
     }
 
-    SingleNodeFeed fromSingleNode(
+    private SingleNodeFeed fromSingleNode(
             NodeSelector selector, boolean announcesStart, Feed.Request request, boolean endless) {
         return new SingleNodeFeed(
                 nodes,

@@ -1,7 +1,8 @@
-package io.ridgeline.client;
+package io.ridgeline.client.internal;
 
-/// A listener that is called when its client [moves to a new cluster][RidgelineClient#startAfresh],
-/// so that it can drop the data that it has derived from the old one.
+/// A listener that is called when its client [moves to a new
+/// cluster][io.ridgeline.client.ClientHooks#startAfresh], so that it can drop the data that it has
+/// derived from the old one.
 public interface FreshStartListener {
     /// Called before the old cluster ends, and before the client stops its handlers.
     void beforeFreshStart();

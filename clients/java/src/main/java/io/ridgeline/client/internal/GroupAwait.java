@@ -36,10 +36,10 @@ public final class GroupAwait {
             Failure hopeless =
                     node == null ? feeds.nodes().hopeless(feeds.options().failFast()) : null;
             if (hopeless != null) {
-                throw hopeless.toException();
+                throw new FailureException(hopeless);
             }
             if (left <= 0) {
-                throw late(request.getGroup(), timeout, last).toException();
+                throw new FailureException(late(request.getGroup(), timeout, last));
             }
             Failure failure =
                     node == null
@@ -52,7 +52,7 @@ public final class GroupAwait {
                     failure.code() == ErrorCode.TIMEOUT && failure.details().containsKey("group");
             last = isWaiting ? null : failure;
             if (!failure.isTransient()) {
-                throw failure.toException();
+                throw new FailureException(failure);
             }
             if (!isWaiting) {
                 if (node != null) {

@@ -56,7 +56,7 @@ public final class GroupConnector {
                             ? nodes.hopeless(feeds.options().failFast() && session == 0)
                             : null;
             if (hopeless != null) {
-                throw hopeless.toException();
+                throw new FailureException(hopeless);
             }
             long before = session;
             Failure failure = node == null ? null : attempt(node);
@@ -66,7 +66,7 @@ public final class GroupConnector {
                 if (!failure.isTransient()
                         && failure.code() != ErrorCode.DAMAGED
                         && failure.code() != ErrorCode.INTERNAL) {
-                    throw failure.toException();
+                    throw new FailureException(failure);
                 }
                 UnaryCalls.note(node, failure);
                 selector.failed(node, failure);

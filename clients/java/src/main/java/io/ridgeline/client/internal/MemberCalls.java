@@ -63,13 +63,13 @@ public final class MemberCalls {
     }
 
     private static FailureException wrongNode(String name, String address, String found) {
-        return new Failure(
+        return new FailureException(
+                new Failure(
                         ErrorCode.UNAVAILABLE,
                         Outcome.NOTHING_HAPPENED,
                         "%s advertises %s, but %s answers there; check ridgeline.advertise on %s"
                                 .formatted(name, address, found, name),
-                        Map.of(ANSWERED_BY, found))
-                .toException();
+                        Map.of(ANSWERED_BY, found)));
     }
 
     /// {@return the interceptor that every channel needs for this check}

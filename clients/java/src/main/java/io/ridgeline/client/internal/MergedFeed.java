@@ -9,15 +9,9 @@ final class MergedFeed implements Feed {
     private final SingleNodeFeed messages;
     private boolean hasAnswered;
 
-    /// @param announcesStart whether each call begins with a message that only names its start
-    MergedFeed(FeedFactory feeds, Request request, boolean endless, boolean announcesStart) {
-        refresher = feeds.refresher();
-        messages =
-                feeds.fromSingleNode(
-                        NodeSelector.forMerge(feeds.nodes(), refresher),
-                        announcesStart,
-                        request,
-                        endless);
+    MergedFeed(ClusterMapRefresher refresher, SingleNodeFeed messages) {
+        this.refresher = refresher;
+        this.messages = messages;
     }
 
     @Override

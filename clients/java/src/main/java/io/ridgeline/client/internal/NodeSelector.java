@@ -68,17 +68,16 @@ public final class NodeSelector {
     }
 
     /// {@return a selector for a read of all partitions} The node fetches those that it lacks.
-    static NodeSelector forMerge(Nodes nodes, ClusterMapRefresher refresher) {
-        NodeSelector selector = forLookup(nodes, refresher);
+    static NodeSelector forMerge(Nodes nodes, Runnable refresh) {
+        NodeSelector selector = forLookup(nodes, refresh);
         selector.fetches = true;
         return selector;
     }
 
     /// {@return a selector for a search of all partitions} It lets the node fetch only once that
     /// turns out to be needed, since such a request cannot use the shared call.
-    static NodeSelector forLookup(Nodes nodes, ClusterMapRefresher refresher) {
-        NodeSelector selector =
-                new NodeSelector(nodes, List::of, refresher::refreshIfDue, Needed.ALL_PARTITIONS);
+    static NodeSelector forLookup(Nodes nodes, Runnable refresh) {
+        NodeSelector selector = new NodeSelector(nodes, List::of, refresh, Needed.ALL_PARTITIONS);
         selector.fetches = nodes.map().needsSeveralNodes();
         return selector;
     }
@@ -91,12 +90,11 @@ public final class NodeSelector {
 
     /// {@return a selector for a write that any node can take} It begins with the coordinator of
     /// the key, which need not forward it.
-    public static NodeSelector forWrite(
-            Nodes nodes, ClusterMapRefresher refresher, String partitionKey) {
+    public static NodeSelector forWrite(Nodes nodes, Runnable refresh, String partitionKey) {
         NodeSelector selector = any(nodes);
         selector.preferred = nodes.map().coordinatorOf(Slots.slotOf(partitionKey));
         if (selector.preferred == null) {
-            refresher.refreshIfDue();
+            refresh.run();
         }
         return selector;
     }
@@ -114,21 +112,21 @@ public final class NodeSelector {
     }
 
     /// {@return a selector for a request about a partition key of a slot}
-    static NodeSelector ofSlot(Nodes nodes, ClusterMapRefresher refresher, int slot) {
+    static NodeSelector ofSlot(Nodes nodes, Runnable refresh, int slot) {
         return new NodeSelector(
                 nodes,
                 () -> {
                     Integer partition = nodes.map().partitionOf(slot);
                     return partition == null ? List.of() : replicas(nodes.map(), partition);
                 },
-                refresher::refresh,
+                refresh,
                 Needed.ONE_NODE);
     }
 
     /// {@return a selector for a request about a partition}
-    static NodeSelector ofPartition(Nodes nodes, ClusterMapRefresher refresher, int partition) {
+    static NodeSelector ofPartition(Nodes nodes, Runnable refresh, int partition) {
         return new NodeSelector(
-                nodes, () -> replicas(nodes.map(), partition), refresher::refresh, Needed.ONE_NODE);
+                nodes, () -> replicas(nodes.map(), partition), refresh, Needed.ONE_NODE);
     }
 
     /// While one node holds everything, the server that the user named is as good as any, and may

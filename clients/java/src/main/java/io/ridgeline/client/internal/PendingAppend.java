@@ -1,19 +1,18 @@
 package io.ridgeline.client.internal;
 
-import io.ridgeline.client.AppendResult;
 import io.ridgeline.client.ErrorCode;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /// A transaction that has been submitted and has no final result yet. After submission, all fields
 /// belong to the event loop.
-public abstract class PendingAppend extends CompletableFuture<AppendResult> {
+public abstract class PendingAppend<R> extends CompletableFuture<R> {
     final EncodedAppend encoded;
     final int slot;
     final long deadlineNanos;
 
     /// The one submitted just before, while both wait in the [AppendQueue].
-    @Nullable PendingAppend below;
+    @Nullable PendingAppend<?> below;
 
     /// Whether later ones of its slot may have to wait for it: see [SendOrder].
     boolean isUnderWay;

@@ -47,7 +47,7 @@ final class ProgressReporter {
                 .reportProgress(
                         ReportProgressRequest.newBuilder()
                                 .setProgressId(progressId)
-                                .setPosition(PositionCodec.encode(position))
+                                .setPosition(position.toMessage())
                                 .build(),
                         new StreamObserver<>() {
                             @Override

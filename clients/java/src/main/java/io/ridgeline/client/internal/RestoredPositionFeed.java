@@ -10,13 +10,13 @@ import org.jspecify.annotations.Nullable;
 /// From then on, servers cannot tell whether it lay after the restored events. The node checks all
 /// partitions of the call before it sends the first message.
 final class RestoredPositionFeed implements Feed {
-    private final FeedFactory feeds;
+    private final SessionPosition session;
     private final Cursor cursor;
     private final Feed messages;
     private boolean isChecked;
 
-    RestoredPositionFeed(FeedFactory feeds, Cursor cursor, Feed messages) {
-        this.feeds = feeds;
+    RestoredPositionFeed(SessionPosition session, Cursor cursor, Feed messages) {
+        this.session = session;
         this.cursor = cursor;
         this.messages = messages;
     }
@@ -30,10 +30,10 @@ final class RestoredPositionFeed implements Feed {
         }
         // The client knows its cluster only after the first answer.
         Position start = cursor.position();
-        if (feeds.isOfOtherCluster(start)) {
+        if (session.isOfOtherCluster(start)) {
             boolean readsAll = cursor.source instanceof Source.Everything;
             // With one partition, the message has the new position. Others were not checked.
-            cursor.replacePosition(readsAll ? feeds.inThisCluster(start) : Position.START);
+            cursor.replacePosition(readsAll ? session.inThisCluster(start) : Position.START);
         }
         isChecked = true;
         return message;

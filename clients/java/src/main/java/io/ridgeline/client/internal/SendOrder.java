@@ -21,14 +21,14 @@ final class SendOrder {
         @Nullable Object way;
 
         int underWay;
-        final ArrayDeque<PendingAppend> waiting = new ArrayDeque<>();
+        final ArrayDeque<PendingAppend<?>> waiting = new ArrayDeque<>();
     }
 
     /// Lets an append go, or queues it.
     ///
     /// @param way the route; appends with an equal route arrive in order
     /// @return whether it may go now; otherwise, [#leave] returns it later
-    boolean mayGo(PendingAppend pending, Object way) {
+    boolean mayGo(PendingAppend<?> pending, Object way) {
         Slot slot = slots.computeIfAbsent(pending.slot, it -> new Slot());
         if (slot.underWay > 0 && (!Objects.equals(slot.way, way) || !slot.waiting.isEmpty())) {
             slot.waiting.add(pending);
@@ -43,7 +43,7 @@ final class SendOrder {
     /// Notes that an attempt has ended.
     ///
     /// @return the appends that can go now, in order
-    Collection<PendingAppend> leave(PendingAppend pending) {
+    Collection<PendingAppend<?>> leave(PendingAppend<?> pending) {
         if (!pending.isUnderWay) {
             return List.of();
         }
@@ -56,7 +56,7 @@ final class SendOrder {
         return slot.waiting;
     }
 
-    void forEachWaiting(Consumer<PendingAppend> action) {
+    void forEachWaiting(Consumer<PendingAppend<?>> action) {
         slots.values().forEach(slot -> slot.waiting.forEach(action));
     }
 }

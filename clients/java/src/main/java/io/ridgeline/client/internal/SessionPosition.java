@@ -11,7 +11,9 @@ import io.ridgeline.api.wire.ProtoReader;
 import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.Position;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -199,5 +201,17 @@ public final class SessionPosition {
     /// {@return how often this client has found that a partition has begun a new history}
     public int historyChanges() {
         return historyChanges.get();
+    }
+
+    boolean isOfOtherCluster(Position position) {
+        UUID own = cluster().id();
+        return own != null && position.cluster() != null && !own.equals(position.cluster());
+    }
+
+    /// Translates a checked position of the original cluster. Restored events belong to history 0.
+    Position inThisCluster(Position position) {
+        SortedMap<Integer, Position.Place> places = new TreeMap<>(position.partitions());
+        places.replaceAll((partition, place) -> new Position.Place(0, place.sequence()));
+        return new Position(cluster().id(), places);
     }
 }

@@ -108,13 +108,13 @@ final class SingleNodeFeed implements Feed {
     private FailureException giveUp() {
         close();
         Failure last = lastFailure;
-        return (last == null
+        return new FailureException(
+                (last == null
                         ? Failure.of(
                                 ErrorCode.TIMEOUT,
                                 Outcome.NOTHING_HAPPENED,
                                 "no answer for " + options.readTimeout().toSeconds() + " s")
-                        : last)
-                .toException();
+                        : last));
     }
 
     private void start() throws InterruptedException {
@@ -124,7 +124,7 @@ final class SingleNodeFeed implements Feed {
             Failure hopeless = nodes.hopeless(false);
             if (hopeless != null) {
                 close();
-                throw hopeless.toException();
+                throw new FailureException(hopeless);
             }
             pause(nodes.nanosUntilUsable(now));
             return;
@@ -159,7 +159,7 @@ final class SingleNodeFeed implements Feed {
         boolean patient = !hasLimit() || now - progressNanos < options.readTimeout().toNanos();
         if (!selector.mayRetry(failure) || hopeless || !patient) {
             close();
-            throw failure.toException();
+            throw new FailureException(failure);
         }
         lastFailure = failure;
         boolean another = selector.failed(node, failure);

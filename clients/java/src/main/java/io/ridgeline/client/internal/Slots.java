@@ -1,7 +1,6 @@
 package io.ridgeline.client.internal;
 
 import io.ridgeline.api.forms.ReservedNames;
-import io.ridgeline.client.Source;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -29,8 +28,11 @@ public final class Slots {
         return slotOf(Utf8.encode(partitionKey));
     }
 
-    public static int slotOf(Source.OneStream source) {
-        return slotOf(source.partitionKey().isEmpty() ? source.stream() : source.partitionKey());
+    /// {@return the slot of a stream}
+    ///
+    /// @param partitionKey empty if it is the stream's name
+    public static int slotOf(String stream, String partitionKey) {
+        return slotOf(partitionKey.isEmpty() ? stream : partitionKey);
     }
 
     public static int slotOf(byte[] partitionKey) {

@@ -13,7 +13,12 @@ import java.util.regex.Pattern;
 /// The trace context of the current thread, as a W3C `traceparent` and `tracestate`. It comes from
 /// OpenTelemetry, if the application has that.
 public final class Traces {
-    private static final Pattern TRACEPARENT =
+    /// The names of the trace context in the metadata of an event.
+    public static final String TRACEPARENT = "traceparent";
+
+    public static final String TRACESTATE = "tracestate";
+
+    private static final Pattern VALID_PARENT =
             Pattern.compile("00-([0-9a-f]{32})-([0-9a-f]{16})-([0-9a-f]{2})");
 
     /// The length that the specification asks to pass on at least.
@@ -26,7 +31,7 @@ public final class Traces {
 
     /// {@return whether a text is a trace context}
     public static boolean isValid(String traceparent) {
-        return TRACEPARENT.matcher(traceparent).matches();
+        return VALID_PARENT.matcher(traceparent).matches();
     }
 
     /// {@return the current context; empty if there is none}
@@ -52,7 +57,7 @@ public final class Traces {
     /// @param tracestate its invalid members are left out
     /// @return restores the previous one
     public static Runnable enter(String traceparent, String tracestate) {
-        Matcher parts = TRACEPARENT.matcher(traceparent);
+        Matcher parts = VALID_PARENT.matcher(traceparent);
         return HAS_OPEN_TELEMETRY && parts.matches()
                 ? OpenTelemetry.enter(parts, tracestate)
                 : () -> {};

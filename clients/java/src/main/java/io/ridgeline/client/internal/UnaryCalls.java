@@ -130,11 +130,11 @@ public final class UnaryCalls {
         Node node = address.isEmpty() ? null : nodes.at(address);
         if (node == null) {
             return CompletableFuture.failedFuture(
-                    Failure.of(
+                    new FailureException(
+                            Failure.of(
                                     ErrorCode.UNAVAILABLE,
                                     Outcome.NOTHING_HAPPENED,
-                                    "the address of the node is not known")
-                            .toException());
+                                    "the address of the node is not known")));
         }
         CompletableFuture<R> answer = new CompletableFuture<>();
         ask(
@@ -143,7 +143,9 @@ public final class UnaryCalls {
                 node,
                 timeout.toNanos(),
                 answer::complete,
-                failure -> answer.completeExceptionally(notHappened(failure, node).toException()));
+                failure ->
+                        answer.completeExceptionally(
+                                new FailureException(notHappened(failure, node))));
         return answer;
     }
 
@@ -211,7 +213,7 @@ public final class UnaryCalls {
                             result::complete,
                             failure ->
                                     result.completeExceptionally(
-                                            locate(failure, node).toException()));
+                                            new FailureException(locate(failure, node))));
                     return result;
                 });
     }
@@ -224,13 +226,13 @@ public final class UnaryCalls {
                 () -> {
                     if (left.decrementAndGet() == 0) {
                         found.completeExceptionally(
-                                Failure.of(
+                                new FailureException(
+                                        Failure.of(
                                                 ErrorCode.UNAVAILABLE,
                                                 Outcome.NOTHING_HAPPENED,
                                                 "no node named "
                                                         + name
-                                                        + " answers; check the name, and start the node")
-                                        .toException());
+                                                        + " answers; check the name, and start the node")));
                     }
                 };
         for (Node node : all) {
@@ -326,11 +328,11 @@ public final class UnaryCalls {
 
         private void cancel() {
             result.completeExceptionally(
-                    Failure.of(
+                    new FailureException(
+                            Failure.of(
                                     ErrorCode.CANCELLED,
                                     isCommand ? Outcome.UNKNOWN : Outcome.NOTHING_HAPPENED,
-                                    "the client was closed")
-                            .toException());
+                                    "the client was closed")));
         }
 
         private void fail(Failure reason) {
@@ -340,16 +342,16 @@ public final class UnaryCalls {
                             || reason.code() == ErrorCode.NOT_REPLICA)) {
                 // The message is about another attempt.
                 result.completeExceptionally(
-                        Failure.of(
+                        new FailureException(
+                                Failure.of(
                                         ErrorCode.INDETERMINATE,
                                         Outcome.UNKNOWN,
                                         "an earlier attempt may have taken effect; repeat the"
-                                                + " command")
-                                .toException());
+                                                + " command")));
                 return;
             }
             Outcome outcome = mayBeDone ? Outcome.UNKNOWN : Outcome.NOTHING_HAPPENED;
-            result.completeExceptionally(reason.with(outcome).toException());
+            result.completeExceptionally(new FailureException(reason.with(outcome)));
         }
 
         private void attemptAfter(long nanos, int attempt, @Nullable Failure last) {

@@ -6,6 +6,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import io.ridgeline.client.ClientHooks;
 import io.ridgeline.client.ClientObserver;
 import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.RecordedEvent;
@@ -50,7 +51,10 @@ public final class ClientMetrics implements MeterBinder {
 
     @Override
     public void bindTo(MeterRegistry registry) {
-        Gauge.builder(PREFIX + "appends.pending", client, RidgelineClient::appendsInFlight)
+        Gauge.builder(
+                        PREFIX + "appends.pending",
+                        client,
+                        each -> ClientHooks.of(each).appendsInFlight())
                 .description("Appends that are queued or unanswered")
                 .register(registry);
         for (ProjectionStatus.State state : ProjectionStatus.State.values()) {

@@ -3,13 +3,14 @@ package io.ridgeline.client.process;
 import io.ridgeline.api.forms.ErrorKinds;
 import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.RidgelineException;
+import io.ridgeline.client.internal.Loggers;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /// Repeats a step for as long as the cluster cannot serve it. A group would count each failure
 /// against the event, so a long outage would park healthy instances, and stop the router.
 final class OutageRetries {
-    private static final System.Logger LOG = System.getLogger(ProcessRunner.class.getName());
+    private static final System.Logger LOG = Loggers.PROCESSES;
     private static final long PAUSE_MILLIS = 500;
 
     private final String subject;

@@ -11,6 +11,7 @@ import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.RidgelineException;
 import io.ridgeline.client.Source;
+import io.ridgeline.client.internal.Loggers;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,7 +36,7 @@ record Registration(
         GroupStart from,
         ReleaseLog log,
         ResumePoints history) {
-    private static final System.Logger LOG = System.getLogger(ProcessRunner.class.getName());
+    private static final System.Logger LOG = Loggers.PROCESSES;
 
     /// {@return the generations of the router that have a group}
     ///

@@ -1,8 +1,8 @@
 package io.ridgeline.client.process;
 
 import io.ridgeline.api.forms.ProcessNames;
+import io.ridgeline.client.ClientHooks;
 import io.ridgeline.client.Delivery;
-import io.ridgeline.client.FreshStartListener;
 import io.ridgeline.client.Group;
 import io.ridgeline.client.GroupHandler;
 import io.ridgeline.client.GroupMember;
@@ -11,6 +11,8 @@ import io.ridgeline.client.Position;
 import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.RidgelineException;
+import io.ridgeline.client.internal.FreshStartListener;
+import io.ridgeline.client.internal.Loggers;
 import java.time.Duration;
 import java.util.List;
 import java.util.NavigableSet;
@@ -30,7 +32,7 @@ import java.util.function.Predicate;
 /// Keeps a runner in the groups of its process, from one start to the next close. It joins again
 /// after a handover, and when groups are replaced or deleted. Thread-safe.
 final class RunningProcess implements FreshStartListener {
-    private static final System.Logger LOG = System.getLogger(ProcessRunner.class.getName());
+    private static final System.Logger LOG = Loggers.PROCESSES;
     private static final Duration PAUSE = Duration.ofMillis(250);
     private static final Duration MARK_INTERVAL = Duration.ofSeconds(10);
     private static final long REMINDER_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -86,7 +88,7 @@ final class RunningProcess implements FreshStartListener {
                             return thread;
                         },
                         new ThreadPoolExecutor.DiscardPolicy());
-        stopListening = client.onFreshStart(this);
+        stopListening = ClientHooks.of(client).onFreshStart(this);
     }
 
     /// Registers and joins. Without a cluster, it returns, and does so later.
@@ -115,7 +117,7 @@ final class RunningProcess implements FreshStartListener {
     }
 
     private synchronized void connect() {
-        if (isClosed || isSuspended || client.isClosed()) {
+        if (isClosed || isSuspended || ClientHooks.of(client).isClosed()) {
             return;
         }
         NavigableSet<Integer> generations =

@@ -1,6 +1,7 @@
 package io.ridgeline.client.projection;
 
 import io.ridgeline.client.ErrorCode;
+import io.ridgeline.client.internal.Loggers;
 import java.io.Flushable;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -11,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Runs transactions in the schema of one version. Thread-safe.
 final class Database {
-    private static final System.Logger LOG = System.getLogger(ReadModel.class.getName());
+    private static final System.Logger LOG = Loggers.PROJECTIONS;
     private static final int IDENTIFIER_LENGTH_MAX = 63;
 
     /// The work of one transaction.

@@ -14,8 +14,15 @@ import java.util.function.Supplier;
 
 /// Passes each event to the handlers for its record. Immutable.
 final class EventRouter implements Definition.Handler {
+    /// Applies an event to the tables.
+    ///
+    /// @param <T> the form in which the handler takes the event
+    interface Step<T> {
+        void on(T event, RecordedEvent recorded, Tables sql) throws Exception;
+    }
+
     /// A handler with the record, or the sealed interface, that it takes.
-    record Route<E>(Class<E> type, ProjectionBuilder.TypedHandler<? super E> handler) {
+    record Route<E>(Class<E> type, Step<? super E> handler) {
         void offer(Object event, RecordedEvent recorded, Tables sql) throws Exception {
             if (type.isInstance(event)) {
                 handler.on(type.cast(event), recorded, sql);
@@ -24,8 +31,8 @@ final class EventRouter implements Definition.Handler {
     }
 
     private final List<Route<?>> routes;
-    private final List<ProjectionBuilder.Handler> untyped;
-    private final List<ProjectionBuilder.ErasureHandler> erasures;
+    private final List<Step<RecordedEvent>> untyped;
+    private final List<Step<Erased>> erasures;
     private final Map<Class<?>, TypedEvents<?>> families = new LinkedHashMap<>();
     private final Map<String, TypedEvents<?>> byType = new HashMap<>();
 
@@ -33,8 +40,8 @@ final class EventRouter implements Definition.Handler {
     EventRouter(
             Supplier<TypedClient> typed,
             List<Route<?>> routes,
-            List<ProjectionBuilder.Handler> untyped,
-            List<ProjectionBuilder.ErasureHandler> erasures) {
+            List<Step<RecordedEvent>> untyped,
+            List<Step<Erased>> erasures) {
         this.routes = List.copyOf(routes);
         this.untyped = List.copyOf(untyped);
         this.erasures = List.copyOf(erasures);
@@ -62,8 +69,8 @@ final class EventRouter implements Definition.Handler {
     public void apply(List<RecordedEvent> events, Tables sql) throws Exception {
         for (RecordedEvent recorded : events) {
             if (recorded.isErasureNotice()) {
-                for (ProjectionBuilder.ErasureHandler handler : erasures) {
-                    handler.on(new Erased(recorded), sql);
+                for (Step<Erased> handler : erasures) {
+                    handler.on(new Erased(recorded), recorded, sql);
                 }
                 continue;
             }
@@ -73,8 +80,8 @@ final class EventRouter implements Definition.Handler {
                     route.offer(event.get(), recorded, sql);
                 }
             }
-            for (ProjectionBuilder.Handler handler : untyped) {
-                handler.on(recorded, sql);
+            for (Step<RecordedEvent> handler : untyped) {
+                handler.on(recorded, recorded, sql);
             }
         }
     }

@@ -6,6 +6,7 @@ import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.RidgelineException;
 import io.ridgeline.client.Source;
 import io.ridgeline.client.StreamHistory;
+import io.ridgeline.client.internal.Loggers;
 import io.ridgeline.client.internal.StateDescription;
 import io.ridgeline.client.typed.JsonMapping;
 import io.ridgeline.client.typed.TypedEvents;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Keeps the state of each stream as JSON in one row. Thread-safe.
 final class FoldHandler<S, E> implements Definition.Handler {
-    private static final System.Logger LOG = System.getLogger(ReadModel.class.getName());
+    private static final System.Logger LOG = Loggers.PROJECTIONS;
 
     /// The streams that have no row, because some of their events are missing.
     private static final String LOST = "lost_streams";

@@ -1,8 +1,10 @@
 package io.ridgeline.client.projection;
 
+import io.ridgeline.client.ClientHooks;
 import io.ridgeline.client.NotFoundException;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.RidgelineException;
+import io.ridgeline.client.internal.Loggers;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -16,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 /// Drops the tables of versions that are being retired, and collects the warnings of a projection.
 /// One thread runs it, and any may ask for the warnings.
 final class Housekeeping {
-    private static final System.Logger LOG = System.getLogger(ReadModel.class.getName());
+    private static final System.Logger LOG = Loggers.PROJECTIONS;
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     /// The list of all groups can be long.
@@ -78,7 +80,7 @@ final class Housekeeping {
             isFailing = false;
         } catch (Exception e) {
             if (!isFailing
-                    && !client.isClosed()
+                    && !ClientHooks.of(client).isClosed()
                     && !SqlFailures.mayPass(e)
                     && !(e instanceof RidgelineException known && Projections.mayPass(known))) {
                 LOG.log(

@@ -7,6 +7,20 @@ import java.util.stream.Collectors;
 /// Finds the objects outside a schema that a transaction makes or changes, by the rows that it
 /// writes to PostgreSQL's catalogs. The migrations of other connections do not count.
 final class PostgresCatalog {
+    /// The schema owns the objects in it, and their parts, such as indexes, constraints and the
+    /// members of extensions. A partition in another schema depends on its table like a part, but
+    /// is none. Both parameters are the schema.
+    static final String OWNED =
+            """
+            WITH RECURSIVE owned (classid, objid) AS (
+                SELECT 'pg_namespace'::regclass::oid, to_regnamespace(?)::oid
+                UNION
+                SELECT d.classid, d.objid
+                FROM owned o JOIN pg_depend d ON (d.refclassid, d.refobjid) = (o.classid, o.objid)
+                WHERE o.classid = 'pg_namespace'::regclass OR d.deptype IN ('i', 'e')
+                    OR (d.deptype <> 'n' AND coalesce((pg_identify_object(d.classid, d.objid, 0)).schema IN (?, 'pg_toast'), true)))
+            """;
+
     /// All catalogs of objects, so that later kinds are covered, too.
     private static final String CATALOGS =
             """
@@ -72,7 +86,7 @@ final class PostgresCatalog {
     /// {@return the kind and the name of each foreign object that was made or changed since}
     List<String> foreignChanges() throws SQLException {
         return sql.query(
-                SchemaDependants.POSTGRES_OWNED + FOREIGN.formatted(recent),
+                OWNED + FOREIGN.formatted(recent),
                 row -> row.getString(1),
                 schema,
                 schema,

@@ -54,8 +54,8 @@ public final class ProjectionBuilder {
     private final List<String> types = new ArrayList<>();
     private final List<String> scripts = new ArrayList<>();
     private final List<EventRouter.Route<?>> routes = new ArrayList<>();
-    private final List<Handler> untyped = new ArrayList<>();
-    private final List<ErasureHandler> erasures = new ArrayList<>();
+    private final List<EventRouter.Step<RecordedEvent>> untyped = new ArrayList<>();
+    private final List<EventRouter.Step<Erased>> erasures = new ArrayList<>();
     private Supplier<TypedClient> typed;
     private boolean isByStream;
     private boolean allowsTrimmed;
@@ -152,19 +152,19 @@ public final class ProjectionBuilder {
     ///
     /// @param <E> the record or sealed interface
     public <E> ProjectionBuilder on(Class<E> type, TypedHandler<? super E> handler) {
-        routes.add(new EventRouter.Route<>(type, handler));
+        routes.add(new EventRouter.Route<E>(type, handler::on));
         return this;
     }
 
     /// Adds a handler for all events, which runs after the typed ones.
     public ProjectionBuilder onEvent(Handler handler) {
-        untyped.add(handler);
+        untyped.add((event, recorded, sql) -> handler.on(event, sql));
         return this;
     }
 
     /// Adds a handler for the notices of erasures in the selected streams.
     public ProjectionBuilder onErased(ErasureHandler handler) {
-        erasures.add(handler);
+        erasures.add((notice, recorded, sql) -> handler.on(notice, sql));
         return this;
     }
 

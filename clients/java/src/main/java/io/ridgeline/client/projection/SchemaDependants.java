@@ -8,20 +8,6 @@ final class SchemaDependants {
     private static final String POSTGRES_TABLES =
             "SELECT 'ONLY ' || oid::regclass FROM pg_class WHERE relnamespace = to_regnamespace(?) AND relkind IN ('r', 'p') ORDER BY oid";
 
-    /// The schema owns the objects in it, and their parts, such as indexes, constraints and the
-    /// members of extensions. A partition in another schema depends on its table like a part, but
-    /// is none. Both parameters are the schema.
-    static final String POSTGRES_OWNED =
-            """
-            WITH RECURSIVE owned (classid, objid) AS (
-                SELECT 'pg_namespace'::regclass::oid, to_regnamespace(?)::oid
-                UNION
-                SELECT d.classid, d.objid
-                FROM owned o JOIN pg_depend d ON (d.refclassid, d.refobjid) = (o.classid, o.objid)
-                WHERE o.classid = 'pg_namespace'::regclass OR d.deptype IN ('i', 'e')
-                    OR (d.deptype <> 'n' AND coalesce((pg_identify_object(d.classid, d.objid, 0)).schema IN (?, 'pg_toast'), true)))
-            """;
-
     /// A view depends on its tables through a rule, for which the query names the view.
     private static final String POSTGRES_DEPENDANTS =
             """
@@ -63,7 +49,10 @@ final class SchemaDependants {
             sql.execute("LOCK TABLE " + String.join(", ", tables));
         }
         return sql.query(
-                POSTGRES_OWNED + POSTGRES_DEPENDANTS, row -> row.getString(1), schema, schema);
+                PostgresCatalog.OWNED + POSTGRES_DEPENDANTS,
+                row -> row.getString(1),
+                schema,
+                schema);
     }
 
     /// These databases store the query of a view with quoted, qualified names.

@@ -8,6 +8,7 @@ import io.ridgeline.client.RangeHandler;
 import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.RidgelineException;
+import io.ridgeline.client.internal.Loggers;
 import io.ridgeline.client.projection.PositionTables.Row;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -33,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 /// Whenever the database fails, or is not as this session has left it, the member leaves without an
 /// answer. So the group counts no attempt, and the next session begins at the stored positions.
 final class Session implements RangeHandler {
-    private static final System.Logger LOG = System.getLogger(ReadModel.class.getName());
+    private static final System.Logger LOG = Loggers.PROJECTIONS;
     private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final int CONFLICTS_MAX = 5;
 
@@ -43,15 +44,6 @@ final class Session implements RangeHandler {
 
         /// The supervisor should take a step.
         void onNews();
-    }
-
-    /// A row is not as this session has left it.
-    static final class Displaced extends IllegalStateException {
-        private static final long serialVersionUID = 1;
-
-        Displaced() {
-            super("another instance has taken over its streams, or the database was restored");
-        }
     }
 
     private final Definition definition;
@@ -161,7 +153,7 @@ final class Session implements RangeHandler {
         for (Range range : ranges) {
             Row row = rows.get(range.index());
             if (row == null) {
-                throw new Displaced();
+                throw new DisplacedException();
             }
             // A later generation may be one of a lost history, which the node can tell.
             if (row.generation() <= range.generation()) {
@@ -246,7 +238,7 @@ final class Session implements RangeHandler {
         SortedMap<Integer, Row> rows = PositionTables.lock(sql, ranges);
         if (rows.size() < ranges.size()
                 || !rows.values().stream().allMatch(row -> row.isAsLeft(own.get(row.index())))) {
-            throw new Displaced();
+            throw new DisplacedException();
         }
         return rows;
     }
@@ -263,7 +255,7 @@ final class Session implements RangeHandler {
         hasBegunHandlers = true;
         Dialect.Restore checkWrites =
                 definition.handler().runsApplicationSql()
-                        ? ForeignWrites.guard(sql, database.dialect(), database.schema())
+                        ? WriteGuard.install(sql, database.dialect(), database.schema())
                         : () -> {};
         definition.handler().apply(fresh, sql);
         sql.flushAll();

@@ -104,7 +104,7 @@ final class SkipCheck {
         int range = definition.isByStream() ? stream.sharedRange() : 0;
         Row row = PositionTables.lock(sql, List.of(range)).get(range);
         if (row == null) {
-            throw new Session.Displaced();
+            throw new DisplacedException();
         }
         long ordinal = placeholder.ordinal();
         Map<Long, Kind> known = Gaps.between(sql, ordinal, ordinal);

@@ -1,8 +1,8 @@
 package io.ridgeline.client.projection;
 
 import io.ridgeline.api.forms.ReservedNames;
+import io.ridgeline.client.ClientHooks;
 import io.ridgeline.client.ErrorCode;
-import io.ridgeline.client.FreshStartListener;
 import io.ridgeline.client.GroupStatus;
 import io.ridgeline.client.NotFoundException;
 import io.ridgeline.client.ParkedStream;
@@ -12,6 +12,8 @@ import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.RidgelineException;
 import io.ridgeline.client.Source;
+import io.ridgeline.client.internal.FreshStartListener;
+import io.ridgeline.client.internal.Loggers;
 import io.ridgeline.client.projection.PositionTables.Phase;
 import io.ridgeline.client.projection.PositionTables.Row;
 import io.ridgeline.client.projection.ProjectionStatus.State;
@@ -34,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 /// positions once a second, which reveals an outage, a restore, and the end of a rebuild.
 /// Thread-safe.
 final class Supervisor implements Session.Listener, FreshStartListener {
-    private static final System.Logger LOG = System.getLogger(ReadModel.class.getName());
+    private static final System.Logger LOG = Loggers.PROJECTIONS;
     private static final long READY_STEP_MILLIS = 1_000;
     private static final long UNREADY_STEP_MILLIS = 200;
 
@@ -115,7 +117,7 @@ final class Supervisor implements Session.Listener, FreshStartListener {
             throw new ProjectionException(
                     failure.code(), definition + " cannot start: " + failure.getMessage(), failure);
         }
-        Runnable unsubscribe = client.onFreshStart(this);
+        Runnable unsubscribe = ClientHooks.of(client).onFreshStart(this);
         Thread thread =
                 new Thread(
                         () -> {
@@ -137,7 +139,7 @@ final class Supervisor implements Session.Listener, FreshStartListener {
 
     private void run() {
         try {
-            while (!isClosed && !client.isClosed()) {
+            while (!isClosed && !ClientHooks.of(client).isClosed()) {
                 boolean isQuiet = isReady || stop != null || outage != null;
                 boolean unused =
                         news.tryAcquire(
@@ -291,7 +293,7 @@ final class Supervisor implements Session.Listener, FreshStartListener {
             checkSkips(group);
             isSearchFailing = false;
         } catch (Exception e) {
-            if (!isSearchFailing && !isClosed && !client.isClosed()) {
+            if (!isSearchFailing && !isClosed && !ClientHooks.of(client).isClosed()) {
                 LOG.log(
                         System.Logger.Level.WARNING,
                         definition + " cannot check the skipped events, and keeps trying",
@@ -552,7 +554,7 @@ final class Supervisor implements Session.Listener, FreshStartListener {
             onRefusal(refusal);
         } else if (reason instanceof FoldHandler.Postponed postponed) {
             onRefusal(postponed.reason());
-        } else if (!(reason instanceof Session.Displaced)) {
+        } else if (!(reason instanceof DisplacedException)) {
             onOutage(reason);
         }
     }
@@ -611,7 +613,7 @@ final class Supervisor implements Session.Listener, FreshStartListener {
     }
 
     private void stop(ProjectionException reason) {
-        if (stop == null && !client.isClosed()) {
+        if (stop == null && !ClientHooks.of(client).isClosed()) {
             LOG.log(System.Logger.Level.ERROR, definition + " has stopped: " + reason.getMessage());
         }
         stop = reason;

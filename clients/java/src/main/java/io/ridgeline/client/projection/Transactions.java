@@ -2,6 +2,7 @@ package io.ridgeline.client.projection;
 
 import java.io.Flushable;
 import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.Objects;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +43,32 @@ public interface Transactions {
     ///
     /// @param source preferably a pool
     static Transactions of(DataSource source) {
-        return new JdbcTransactions(Objects.requireNonNull(source));
+        Objects.requireNonNull(source);
+        return new Transactions() {
+            @Override
+            public <T extends @Nullable Object> T run(Work<T> work) throws Exception {
+                try (Connection connection = source.getConnection()) {
+                    boolean autoCommit = connection.getAutoCommit();
+                    connection.setAutoCommit(false);
+                    T result;
+                    try {
+                        result = work.run(connection, () -> {});
+                        connection.commit();
+                    } catch (Exception | Error e) {
+                        try {
+                            connection.rollback();
+                            connection.setAutoCommit(autoCommit);
+                        } catch (SQLException second) {
+                            e.addSuppressed(second);
+                        }
+                        throw e;
+                    } finally {
+                        work.cleanUp(connection);
+                    }
+                    connection.setAutoCommit(autoCommit);
+                    return result;
+                }
+            }
+        };
     }
 }

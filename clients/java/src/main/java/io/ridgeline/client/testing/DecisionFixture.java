@@ -186,7 +186,7 @@ public final class DecisionFixture<S, E> {
     }
 
     private List<Happened<E>> stored(Changes<E> changes) {
-        List<E> read = types.readBack(changes, store.json());
+        List<E> read = Changes.readBack(changes, types, store.json());
         return IntStream.range(0, read.size())
                 .mapToObj(i -> new Happened<>(read.get(i), types.tagsOf(changes.events().get(i))))
                 .toList();

@@ -132,7 +132,8 @@ public final class ProcessFixture<S extends ProcessState<S, E>, E> {
                     process.decide(
                             current,
                             EventTypes.hasFamily(input.getClass()) ? store.readBack(input) : input);
-            for (E event : EventTypes.of(process.events()).readBack(decided, store.json())) {
+            for (E event :
+                    Changes.readBack(decided, EventTypes.of(process.events()), store.json())) {
                 current = current.apply(event);
             }
             int pendingBefore = clock.pending().size();

@@ -26,7 +26,7 @@ record VirtualStore(@Nullable JsonMapping given) {
 
     /// {@return an event as readers would get it}
     <E> E readBack(E event) {
-        return typesOf(event).readBack(Changes.of(event), json()).get(0);
+        return Changes.readBack(Changes.of(event), typesOf(event), json()).get(0);
     }
 
     @SuppressWarnings("unchecked") // The types get only this event.

@@ -1,5 +1,7 @@
 package io.ridgeline.client.typed;
 
+import io.ridgeline.client.EventData;
+import io.ridgeline.client.Tag;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -70,5 +72,24 @@ public record Changes<E>(List<E> events, List<TypedTimer<? extends E>> timers) {
     /// @param <E> the sealed interface of the events
     public static <E> Changes<E> ofTimer(TypedTimer<? extends E> timer) {
         return new Changes<>(List.of(), List.of(timer));
+    }
+
+    /// {@return the events of a decision as readers would get them} It makes the checks of an
+    /// append, also for the timers, with the default limits of a node, and needs no server.
+    ///
+    /// @throws EventMappingException if an append would refuse an event or a timer
+    public static <E> List<E> readBack(
+            Changes<? extends E> changes, EventTypes<E> types, JsonMapping json) {
+        RecordCodec<E> codec = new RecordCodec<>(json, types);
+        AppendCheck check = new AppendCheck();
+        changes.timers().forEach(timer -> check.addTimer(timer.encode(codec)));
+        List<E> read = new ArrayList<>();
+        for (E event : changes.events()) {
+            List<Tag> tags = types.tagsOf(event);
+            byte[] data = codec.write(event);
+            check.addEvent(types.nameOf(event), tags, data.length);
+            read.add(codec.readUnsent(EventData.of(types.nameOf(event), "", data)));
+        }
+        return List.copyOf(read);
     }
 }

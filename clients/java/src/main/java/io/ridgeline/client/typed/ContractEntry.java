@@ -203,7 +203,8 @@ record ContractEntry(
         } else if (json instanceof JsonObject object) {
             object.asMap()
                     .forEach((key, value) -> {
-                        if (names.stream().anyMatch(name -> RecordReading.isSameName(name, key))) {
+                        if (names.stream()
+                                .anyMatch(name -> JacksonAnnotations.isSameName(name, key))) {
                             JsonElement copy = sample.deepCopy();
                             JsonTrees.objectAt(copy, pointer).add(key, JsonNull.INSTANCE);
                             samples.put(pointer + "/" + key, copy);

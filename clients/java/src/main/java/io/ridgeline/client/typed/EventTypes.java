@@ -1,6 +1,5 @@
 package io.ridgeline.client.typed;
 
-import io.ridgeline.client.EventData;
 import io.ridgeline.client.Query;
 import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.Tag;
@@ -254,24 +253,6 @@ public final class EventTypes<E> {
     /// @throws EventMappingException if the value of an [EventTag] has a wrong class
     public List<Tag> tagsOf(E event) {
         return typeOf(event).tagsOf(event);
-    }
-
-    /// {@return the events of a decision as readers would get them} It makes the checks of an
-    /// append, also for the timers, with the default limits of a node, and needs no server.
-    ///
-    /// @throws EventMappingException if an append would refuse an event or a timer
-    public List<E> readBack(Changes<? extends E> changes, JsonMapping json) {
-        RecordCodec<E> codec = new RecordCodec<>(json, this);
-        AppendCheck check = new AppendCheck();
-        changes.timers().forEach(timer -> check.addTimer(timer.encode(codec)));
-        List<E> read = new ArrayList<>();
-        for (E event : changes.events()) {
-            List<Tag> tags = tagsOf(event);
-            byte[] data = codec.write(event);
-            check.addEvent(nameOf(event), tags, data.length);
-            read.add(codec.readUnsent(EventData.of(nameOf(event), "", data)));
-        }
-        return List.copyOf(read);
     }
 
     RecordType typeOf(E event) {

@@ -62,7 +62,7 @@ final class JacksonAnnotations {
 
         static List<String> aliasesOf(Class<?> owner, String property) {
             return ValueFields.of(owner).stream()
-                    .filter(field -> RecordReading.isSameName(field.getName(), property))
+                    .filter(field -> isSameName(field.getName(), property))
                     .flatMap(field -> Arrays.stream(field.getAnnotationsByType(JsonAlias.class)))
                     .flatMap(alias -> Arrays.stream(alias.value()))
                     .toList();
@@ -96,5 +96,14 @@ final class JacksonAnnotations {
                                                             .equalsIgnoreCase(
                                                                     prefix + field.getName())));
         }
+    }
+
+    /// {@return whether two names differ at most in case and separators}
+    static boolean isSameName(String one, String other) {
+        return withoutSeparators(one).equalsIgnoreCase(withoutSeparators(other));
+    }
+
+    private static String withoutSeparators(String name) {
+        return name.replace("_", "").replace("-", "").replace(".", "");
     }
 }

@@ -67,7 +67,7 @@ final class JacksonChecks {
         List<String> names =
                 known.stream()
                         .map(String::valueOf)
-                        .filter(it -> hasOnlySetters || RecordReading.isSameName(it, unknown))
+                        .filter(it -> hasOnlySetters || JacksonAnnotations.isSameName(it, unknown))
                         .toList();
         MissingProperties.report(new Gap(pointer, owner, names, known::contains));
     }

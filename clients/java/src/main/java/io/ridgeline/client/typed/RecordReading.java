@@ -50,7 +50,7 @@ final class RecordReading {
             if (isDefault(ValueFields.valueOf(field, value))
                     && JsonTrees.objectAt(stored(), "").entrySet().stream()
                             .noneMatch(member ->
-                                    isSameName(member.getKey(), field.getName())
+                                    JacksonAnnotations.isSameName(member.getKey(), field.getName())
                                             && JsonTrees.isDefault(member.getValue()))) {
                 names.add(field.getName());
             }
@@ -64,7 +64,7 @@ final class RecordReading {
     boolean isIgnored(Field field) {
         return JacksonAnnotations.isIgnored(field)
                 || missing.ignoredOf(field.getDeclaringClass()).stream()
-                        .anyMatch(name -> isSameName(name, field.getName()));
+                        .anyMatch(name -> JacksonAnnotations.isSameName(name, field.getName()));
     }
 
     /// {@return whether a component is null, 0 or false}
@@ -72,15 +72,6 @@ final class RecordReading {
         return component == null
                 || component.equals(false)
                 || (component instanceof Number number && number.doubleValue() == 0);
-    }
-
-    /// {@return whether two names differ at most in case and separators}
-    static boolean isSameName(String one, String other) {
-        return withoutSeparators(one).equalsIgnoreCase(withoutSeparators(other));
-    }
-
-    private static String withoutSeparators(String name) {
-        return name.replace("_", "").replace("-", "").replace(".", "");
     }
 
     /// {@return the JSON pointers of the properties that the data lacks}
@@ -120,13 +111,13 @@ final class RecordReading {
     private boolean mayBeOmitted(Gap gap, String name, List<String> unknown) {
         return !JsonTrees.objectAt(rewritten(), gap.pointer()).has(name)
                 && !isUnwritable
-                && unknown.stream().noneMatch(key -> isSameName(key, name));
+                && unknown.stream().noneMatch(key -> JacksonAnnotations.isSameName(key, name));
     }
 
     private static String describeRename(Gap gap, List<String> unknown, List<String> lacking) {
         for (String name : lacking) {
             for (String key : unknown) {
-                if (isSameName(key, name)) {
+                if (JacksonAnnotations.isSameName(key, name)) {
                     return "its JSON has %s/%s, but the mapper expects %s. If the mapper's naming has changed, give the events a JsonMapping with the old naming, or add @JsonAlias(\"%2$s\")"
                             .formatted(gap.pointer(), key, name);
                 }

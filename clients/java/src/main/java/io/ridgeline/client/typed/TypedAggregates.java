@@ -23,10 +23,10 @@ import java.util.function.UnaryOperator;
 /// @param <S> the type of the state, which must be immutable
 /// @param <E> the sealed interface of the events
 public final class TypedAggregates<S, E> {
-    private final TypedEvents<E> events;
+    private final EventConverter<E> events;
     private final Aggregates<S> aggregates;
 
-    private TypedAggregates(TypedEvents<E> events, Aggregates<S> aggregates) {
+    private TypedAggregates(EventConverter<E> events, Aggregates<S> aggregates) {
         this.events = events;
         this.aggregates = aggregates;
     }
@@ -161,7 +161,7 @@ public final class TypedAggregates<S, E> {
         return new TypedAggregates<>(events, aggregates.withMetadata(fields));
     }
 
-    TypedEvents<E> events() {
+    EventConverter<E> events() {
         return events;
     }
 
@@ -179,11 +179,11 @@ public final class TypedAggregates<S, E> {
     /// @param <S> the type of the state
     /// @param <E> the sealed interface of the events
     public static final class Builder<S, E> {
-        private final TypedEvents<E> events;
+        private final EventConverter<E> events;
         private final JsonMapping json;
         private final Aggregates.Builder<S> builder;
 
-        Builder(TypedEvents<E> events, JsonMapping json, Aggregates.Builder<S> builder) {
+        Builder(EventConverter<E> events, JsonMapping json, Aggregates.Builder<S> builder) {
             this.events = events;
             this.json = json;
             this.builder = builder;

@@ -18,10 +18,10 @@ import java.util.function.Function;
 /// @param <S> the type of the state, which must be immutable
 /// @param <E> the sealed interface of the events
 public final class TypedDecisions<S, E> {
-    private final TypedEvents<E> events;
+    private final EventConverter<E> events;
     private final Decisions<S> decisions;
 
-    TypedDecisions(TypedEvents<E> events, Decisions<S> decisions) {
+    TypedDecisions(EventConverter<E> events, Decisions<S> decisions) {
         this.events = events;
         this.decisions = decisions;
     }

@@ -8,7 +8,6 @@ import io.ridgeline.client.EventsAndTimers;
 import io.ridgeline.client.GroupHandler;
 import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RidgelineClient;
-import io.ridgeline.client.Tag;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
@@ -21,6 +20,7 @@ public final class TypedEvents<E> {
     private final JsonMapping json;
     private final EventTypes<E> types;
     private final RecordCodec<E> codec;
+    private final EventConverter<E> converter;
     private final QueryCheck queries;
 
     TypedEvents(RidgelineClient client, JsonMapping json, EventTypes<E> types, QueryCheck queries) {
@@ -29,6 +29,7 @@ public final class TypedEvents<E> {
         this.json = json;
         this.types = types;
         codec = new RecordCodec<>(json, types);
+        converter = new EventConverter<>(codec);
     }
 
     /// {@return the event types of the sealed interface, which can also build queries}
@@ -45,7 +46,7 @@ public final class TypedEvents<E> {
     /// @return the builder
     public <S> TypedAggregates.Builder<S, E> aggregates(S initial, BiFunction<S, E, S> evolve) {
         return new TypedAggregates.Builder<>(
-                this, json, client.aggregates(initial, new RecordFold<>(codec, evolve)));
+                converter, json, client.aggregates(initial, new RecordFold<>(codec, evolve)));
     }
 
     /// {@return a runner for commands that decide on the events of a partition key that match a
@@ -58,7 +59,7 @@ public final class TypedEvents<E> {
     public <S> TypedDecisions<S, E> decisions(
             String partitionKey, S initial, BiFunction<S, E, S> evolve) {
         return new TypedDecisions<>(
-                this,
+                converter,
                 client.key(partitionKey)
                         .decisions(
                                 initial,
@@ -77,7 +78,7 @@ public final class TypedEvents<E> {
     ///   it is read back
     public Append append(String stream, List<? extends E> events) {
         Append append = client.append(stream);
-        client.addMetadata(encodeAll(events)).forEach(append::event);
+        client.addMetadata(converter.encodeAll(events)).forEach(append::event);
         return append;
     }
 
@@ -143,17 +144,7 @@ public final class TypedEvents<E> {
     /// @throws EventMappingException if the record cannot be written, or would lose data when it is
     ///   read back
     public EventData encode(E event) {
-        return client.addMetadata(List.of(encodeWithCause(event))).get(0);
-    }
-
-    private EventData encodeWithCause(E event) {
-        RecordType type = types.typeOf(event);
-        EventData encoded =
-                EventData.of(type.name(), "", codec.write(event)).withSchemaId(type.schema());
-        for (Tag tag : type.tagsOf(event)) {
-            encoded = encoded.withTag(tag.key(), tag.value());
-        }
-        return Correlation.addTo(encoded);
+        return client.addMetadata(List.of(converter.encode(event))).get(0);
     }
 
     /// {@return the events and timers of a decision, encoded for an append}
@@ -161,17 +152,11 @@ public final class TypedEvents<E> {
     /// @throws EventMappingException if a record cannot be written as JSON or would lose data, or
     ///   if the event of a timer is not the record that is read from `{}`
     public EventsAndTimers encodeChanges(Changes<? extends E> changes) {
-        return new EventsAndTimers(
-                encodeAll(changes.events()),
-                changes.timers().stream().map(timer -> timer.encode(codec)).toList());
+        return converter.encodeChanges(changes);
     }
 
     RecordCodec<E> codec() {
         return codec;
-    }
-
-    List<EventData> encodeAll(List<? extends E> events) {
-        return events.stream().map(this::encodeWithCause).toList();
     }
 
     /// {@return the record of a stored event} It is empty for an [ignored][EventTypes#ignoring]
@@ -187,6 +172,6 @@ public final class TypedEvents<E> {
     /// {@return the records of stored events} Events of ignored types and system events are left
     /// out; see [#decode].
     public List<E> decodeAll(List<RecordedEvent> stored) {
-        return stored.stream().flatMap(event -> decode(event).stream()).toList();
+        return converter.decodeAll(stored);
     }
 }

@@ -25,7 +25,7 @@ class SendOrderTest {
         server.close();
     }
 
-    private static PendingAppend pending(String stream) {
+    private static PendingAppend<?> pending(String stream) {
         return new PendingAppend(
                 new EncodedAppend(new byte[0], 0), Slots.slotOf(stream), System.nanoTime()) {
             @Override
@@ -43,10 +43,10 @@ class SendOrderTest {
 
     @Test
     void anAppendToAnotherNodeWaitsForEarlierOnesOfItsKey() {
-        PendingAppend first = pending("a");
-        PendingAppend second = pending("a");
-        PendingAppend other = pending("a");
-        PendingAppend behind = pending("a");
+        PendingAppend<?> first = pending("a");
+        PendingAppend<?> second = pending("a");
+        PendingAppend<?> other = pending("a");
+        PendingAppend<?> behind = pending("a");
         assertThat(order.mayGo(first, "n1")).isTrue();
         assertThat(order.mayGo(second, "n1")).isTrue();
         assertThat(order.mayGo(other, "n2")).isFalse();

@@ -7,7 +7,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// The data that the adapters of each release have written; see `integration-tests/compatibility/data/record`.
+/// The data that the adapters of each release have written; see
+/// `integration-tests/compatibility/data/record`.
 public final class StoredData {
     /// The `@MethodSource` of [#archives].
     public static final String ARCHIVES = "io.ridgeline.adapter.testing.StoredData#archives";
@@ -16,7 +17,8 @@ public final class StoredData {
 
     /// {@return an archive for each release that has adapters}
     public static List<Path> archives() throws IOException {
-        Path releases = LocalRidgeline.findCommand().resolveSibling("integration-tests/compatibility/data");
+        Path releases =
+                LocalRidgeline.findCommand().resolveSibling("integration-tests/compatibility/data");
         try (Stream<Path> files = Files.walk(releases)) {
             return files.filter(file -> file.endsWith("adapters.tar.gz")).sorted().toList();
         }

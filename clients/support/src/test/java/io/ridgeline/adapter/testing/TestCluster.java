@@ -5,8 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.ridgeline.adapter.local.LocalRidgeline;
-import io.ridgeline.client.LayoutChange;
-import io.ridgeline.client.NodeStatus;
+import io.ridgeline.admin.Admin;
+import io.ridgeline.admin.LayoutChange;
+import io.ridgeline.admin.NodeStatus;
 import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
@@ -123,7 +124,7 @@ public final class TestCluster {
     /// Splits the partition of a key, and waits until its children have begun.
     public void splitPartitionOf(String key) {
         int parent = client.end(Source.key(key)).partitions().firstKey();
-        client.operations().changeLayout(LayoutChange.split(parent));
+        Admin.of(client).changeLayout(LayoutChange.split(parent));
         await().atMost(PATIENCE)
                 .until(() -> client.end(Source.key(key)).partitions().firstKey() != parent);
     }
@@ -144,7 +145,7 @@ public final class TestCluster {
     }
 
     private NodeStatus.Partition partition(int number) {
-        return client.status().partitions().stream()
+        return Admin.of(client).status().partitions().stream()
                 .filter(it -> it.partition() == number)
                 .findFirst()
                 .orElseThrow();

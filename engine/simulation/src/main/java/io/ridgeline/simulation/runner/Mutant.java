@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /// An engine or a disk that breaks one rule of the protocol. The checker must find it.
 ///
-/// An engine is broken by a patch in `engine/simulation/mutants`, which is named after the rule. Disks are
-/// simulated, and break a [DiskRule] on request.
+/// An engine is broken by a patch in `engine/simulation/mutants`, which is named after the rule.
+/// Disks are simulated, and break a [DiskRule] on request.
 ///
 /// @param patch the patch for the engine; null if only the disks are broken
 /// @param broken the rules that the disks break

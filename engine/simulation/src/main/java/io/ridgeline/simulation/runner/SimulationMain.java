@@ -15,8 +15,8 @@ import java.util.Set;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
-/// The main class of `engine/simulation/run`. The exit code is 0 if no promise was broken, or if every
-/// mutant was found; 1 otherwise; and 2 for an invalid command line.
+/// The main class of `engine/simulation/run`. The exit code is 0 if no promise was broken, or if
+/// every mutant was found; 1 otherwise; and 2 for an invalid command line.
 public final class SimulationMain {
     private static final int STORY_LINES = 250;
     private static final long STUCK_NANOS = 30_000_000_000L;

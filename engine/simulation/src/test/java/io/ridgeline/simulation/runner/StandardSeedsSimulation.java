@@ -8,8 +8,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Runs the standard seeds, from 1 on. `-Dsimulation.seeds=N` sets their number, and
-/// `-Dsimulation.from=M` the first one. `engine/simulation/run` runs any number of seeds on the command
-/// line.
+/// `-Dsimulation.from=M` the first one. `engine/simulation/run` runs any number of seeds on the
+/// command line.
 class StandardSeedsSimulation {
     private static final long SEEDS = Long.getLong("simulation.seeds", RequiredCoverage.SEEDS);
     private static final long FILE_SEEDS = Math.max(1, SEEDS / 20);

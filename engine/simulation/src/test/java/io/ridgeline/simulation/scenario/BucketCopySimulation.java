@@ -11,7 +11,8 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Wiped nodes copy whole buckets, under all faults. `engine/simulation/run` runs more of these seeds.
+/// Wiped nodes copy whole buckets, under all faults. `engine/simulation/run` runs more of these
+/// seeds.
 class BucketCopySimulation {
     @ParameterizedTest
     @CsvSource({"false,30", "true,15"})

@@ -8,7 +8,8 @@ import io.ridgeline.simulation.runner.RunResult;
 import io.ridgeline.simulation.runner.Simulation;
 import org.junit.jupiter.api.Test;
 
-/// Inputs that wait for their lookups, under all faults. `engine/simulation/run` runs more of these seeds.
+/// Inputs that wait for their lookups, under all faults. `engine/simulation/run` runs more of these
+/// seeds.
 class ColdDiskSimulation {
     private static final int RUNS = 30;
 

@@ -10,7 +10,8 @@ import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/// Erasures beside all other clients, under all faults. `engine/simulation/run` runs more of these seeds.
+/// Erasures beside all other clients, under all faults. `engine/simulation/run` runs more of these
+/// seeds.
 class ErasureSimulation {
     @Test
     void breakNoPromiseUnderRandomFaults() {

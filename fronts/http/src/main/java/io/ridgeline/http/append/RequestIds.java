@@ -1,11 +1,11 @@
 package io.ridgeline.http.append;
 
-import io.ridgeline.admin.input.EventHasher;
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.client.EventIds;
 import io.ridgeline.http.exchange.Exchange;
 import io.ridgeline.http.exchange.IdempotencyKey;
 import io.ridgeline.http.exchange.Problem;
+import io.ridgeline.input.EventHasher;
 import io.ridgeline.runtime.refusal.Refusal;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;

@@ -1,7 +1,6 @@
 package io.ridgeline.http.append;
 
 import com.google.protobuf.ByteString;
-import io.ridgeline.admin.input.EventHasher;
 import io.ridgeline.api.v1.AppendRequest;
 import io.ridgeline.api.v1.Consistency;
 import io.ridgeline.api.v1.ErrorCode;
@@ -9,6 +8,7 @@ import io.ridgeline.api.v1.GetEventRequest;
 import io.ridgeline.api.v1.NewEvent;
 import io.ridgeline.http.exchange.Exchange;
 import io.ridgeline.http.exchange.Problem;
+import io.ridgeline.input.EventHasher;
 import io.ridgeline.spi.event.Events;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;

@@ -1,7 +1,6 @@
 package io.ridgeline.http.append;
 
 import com.google.protobuf.ByteString;
-import io.ridgeline.admin.input.Timestamps;
 import io.ridgeline.api.forms.Ids;
 import io.ridgeline.api.forms.Micros;
 import io.ridgeline.api.v1.NewTimer;
@@ -9,6 +8,7 @@ import io.ridgeline.api.v1.TimerChange;
 import io.ridgeline.http.exchange.JsonValue;
 import io.ridgeline.http.selection.Filters;
 import io.ridgeline.http.selection.StreamAddress;
+import io.ridgeline.input.Timestamps;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.time.DateTimeException;

@@ -2,8 +2,8 @@ package io.ridgeline.http.exchange;
 
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
-import io.ridgeline.admin.input.Encodings;
 import io.ridgeline.api.forms.JsonText;
+import io.ridgeline.input.Encodings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

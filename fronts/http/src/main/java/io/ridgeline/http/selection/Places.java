@@ -1,7 +1,6 @@
 package io.ridgeline.http.selection;
 
 import com.google.protobuf.ByteString;
-import io.ridgeline.admin.input.Timestamps;
 import io.ridgeline.api.forms.Ids;
 import io.ridgeline.api.forms.Micros;
 import io.ridgeline.api.forms.PositionText;
@@ -10,6 +9,7 @@ import io.ridgeline.api.v1.PartitionPosition;
 import io.ridgeline.api.v1.Position;
 import io.ridgeline.http.exchange.Parameters;
 import io.ridgeline.http.exchange.Problem;
+import io.ridgeline.input.Timestamps;
 import io.ridgeline.runtime.context.RunningNode;
 import io.ridgeline.runtime.node.Node;
 import java.time.DateTimeException;

@@ -1,7 +1,8 @@
 package io.ridgeline.it.compatibility.data;
 
+import io.ridgeline.admin.Admin;
+import io.ridgeline.admin.LayoutChange;
 import io.ridgeline.client.EventData;
-import io.ridgeline.client.LayoutChange;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
 
@@ -26,10 +27,10 @@ final class FeatureWorkload {
                             client.append("stock").partitionKey("shop").event("Sold", "{}"))
                     .send();
             client.trim("sensor").keepLast(3).send();
-            client.operations()
+            Admin.of(client)
                     .skip(client.read(Source.stream("account-3")).first().orElseThrow(), "poison");
             int parent = client.end(Source.key("shop")).partitions().firstKey();
-            client.operations().changeLayout(LayoutChange.split(parent));
+            Admin.of(client).changeLayout(LayoutChange.split(parent));
             // The subscription ends with the partition.
             client.subscribe(Source.partition(parent)).start(_ -> {}).done().join();
             // This trim reaches back into the parent.

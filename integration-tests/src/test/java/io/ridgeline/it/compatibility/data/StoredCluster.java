@@ -27,7 +27,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The nodes of this build, on the data in an archive of `integration-tests/compatibility/data/record`.
+/// The nodes of this build, on the data in an archive of
+/// `integration-tests/compatibility/data/record`.
 final class StoredCluster implements AutoCloseable {
     static final String CONVERT_OLD_DATA = "ridgeline.upgrade.convert-old-data";
 

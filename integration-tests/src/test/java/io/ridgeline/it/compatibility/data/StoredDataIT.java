@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.ridgeline.admin.Admin;
+import io.ridgeline.admin.PartitionReport;
 import io.ridgeline.client.AccessDeniedException;
+import io.ridgeline.client.ClientHooks;
 import io.ridgeline.client.Erase;
 import io.ridgeline.client.EventData;
 import io.ridgeline.client.Expect;
 import io.ridgeline.client.GroupMember;
-import io.ridgeline.client.PartitionReport;
 import io.ridgeline.client.Position;
 import io.ridgeline.client.Query;
 import io.ridgeline.client.Read;
@@ -111,9 +113,8 @@ class StoredDataIT {
             stored.start();
             Node node = stored.nodes().getFirst();
             try (RidgelineClient client = stored.connect("admin.token")) {
-                assertThat(client.operations().finishUpgrade()).isEmpty();
-                await().atMost(PATIENCE)
-                        .until(() -> client.operations().upgradeStatus().isFinished());
+                assertThat(Admin.of(client).finishUpgrade()).isEmpty();
+                await().atMost(PATIENCE).until(() -> Admin.of(client).upgradeStatus().isFinished());
                 client.erasures().erase(Erase.stream("account-1"));
             }
             Path manifest = stored.folder().resolve("backups/backup-000001/manifest");
@@ -293,7 +294,7 @@ class StoredDataIT {
                 .snapshotEvery(1)
                 .build()
                 .execute("counted", _ -> List.of(EventData.json("Counted", "{}")));
-        await().atMost(PATIENCE).until(() -> client.appendsInFlight() == 0);
+        await().atMost(PATIENCE).until(() -> ClientHooks.of(client).appendsInFlight() == 0);
         return !read(client, Source.stream("$snapshot/counted")).isEmpty();
     }
 
@@ -309,8 +310,8 @@ class StoredDataIT {
 
         appendToEachStream(client);
         assertThat(storesSnapshots(client)).as("before the upgrade is finished").isTrue();
-        assertThat(client.operations().finishUpgrade()).isEmpty();
-        await().atMost(PATIENCE).until(() -> client.operations().upgradeStatus().isFinished());
+        assertThat(Admin.of(client).finishUpgrade()).isEmpty();
+        await().atMost(PATIENCE).until(() -> Admin.of(client).upgradeStatus().isFinished());
         assertThat(storesSnapshots(client)).isTrue();
         appendToEachStream(client);
         client.trim("account-1").keepLast(2).send();
@@ -319,7 +320,7 @@ class StoredDataIT {
                 .containsExactly("Continued", "Continued");
 
         List<PartitionReport> reports = new ArrayList<>();
-        client.operations().verifyAll(true, reports::add);
+        Admin.of(client).verifyAll(true, reports::add);
         assertThat(reports).isNotEmpty().allMatch(PartitionReport::isIntact);
     }
 

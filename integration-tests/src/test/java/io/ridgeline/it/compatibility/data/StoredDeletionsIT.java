@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.ridgeline.admin.Admin;
 import io.ridgeline.client.AccessDeniedException;
 import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.Expect;
@@ -52,9 +53,8 @@ class StoredDeletionsIT {
                 removeANewLimit(client);
 
                 checkLimits(client);
-                assertThat(client.operations().finishUpgrade()).isEmpty();
-                await().atMost(PATIENCE)
-                        .until(() -> client.operations().upgradeStatus().isFinished());
+                assertThat(Admin.of(client).finishUpgrade()).isEmpty();
+                await().atMost(PATIENCE).until(() -> Admin.of(client).upgradeStatus().isFinished());
                 checkLimits(client);
                 checkGroups(client);
             }

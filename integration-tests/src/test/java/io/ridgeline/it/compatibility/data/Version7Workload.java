@@ -8,6 +8,7 @@ import io.kurrent.dbclient.ReadStreamOptions;
 import io.kurrent.dbclient.ResolvedEvent;
 import io.ridgeline.client.Aggregates;
 import io.ridgeline.client.Append;
+import io.ridgeline.client.ClientHooks;
 import io.ridgeline.client.Erase;
 import io.ridgeline.client.EventData;
 import io.ridgeline.client.GroupAffinity;
@@ -96,7 +97,7 @@ final class Version7Workload {
         for (int i = 0; i < 10; i++) {
             EventData event = EventData.json("Booked", Integer.toString(i));
             ledgers.execute(LEDGER, _ -> List.of(event));
-            until(() -> client.appendsInFlight() == 0);
+            until(() -> ClientHooks.of(client).appendsInFlight() == 0);
         }
     }
 

@@ -10,6 +10,7 @@ import io.kurrent.dbclient.KurrentDBClient;
 import io.kurrent.dbclient.KurrentDBPersistentSubscriptionsClient;
 import io.kurrent.dbclient.PersistentSubscriptionListener;
 import io.kurrent.dbclient.SubscriptionListener;
+import io.ridgeline.admin.Admin;
 import io.ridgeline.api.v1.EventStoreGrpc.EventStoreBlockingStub;
 import io.ridgeline.api.v1.SubscribeRequest;
 import io.ridgeline.client.RidgelineClient;
@@ -127,7 +128,7 @@ final class FailingCluster implements AutoCloseable {
         try (RidgelineClient client = ridgeline(address(FIRST))) {
             client.schemas()
                     .register("Checked", SchemaDefinition.jsonSchema("{\"type\": \"string\"}"));
-            client.operations().transfer(0, "n" + FIRST);
+            Admin.of(client).transfer(0, "n" + FIRST);
         }
         KurrentDBClient client = setup.connect(url(ADMIN, Stage.HEALTHY));
         client.appendToStream("kept", event(1), event(2)).join();
@@ -258,7 +259,7 @@ final class FailingCluster implements AutoCloseable {
 
     private void removeUserAndGroups() {
         try (RidgelineClient client = ridgeline(address(FIRST))) {
-            client.users().remove("leaver");
+            Admin.of(client).users().remove("leaver");
         }
         KurrentDBClient client = setup.connect(url(ADMIN, Stage.REMOVED));
         for (Language language : Language.values()) {
@@ -273,7 +274,7 @@ final class FailingCluster implements AutoCloseable {
             Awaitility.await("a node that misses the others")
                     .atMost(PATIENCE)
                     .until(() ->
-                            client.status().members().stream()
+                            Admin.of(client).status().members().stream()
                                             .filter(each -> each.state().equals("alive"))
                                             .count()
                                     <= 1);

@@ -3,6 +3,7 @@ package io.ridgeline.it.modelbased.cluster;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ridgeline.admin.Admin;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.it.modelbased.front.CliFront;
 import io.ridgeline.it.modelbased.front.Front;
@@ -154,7 +155,7 @@ public final class Deployment implements AutoCloseable {
 
     public void awaitHealthy() {
         Patience.eventually(() ->
-                assertThat(client().operations().health().findings())
+                assertThat(Admin.of(client()).health().findings())
                         .allMatch(finding -> finding.code().equals("RECOVERED")));
     }
 
@@ -162,7 +163,7 @@ public final class Deployment implements AutoCloseable {
     public void coordinateOn(int number) {
         client().lineage()
                 .live()
-                .forEach(partition -> client().operations().transfer(partition, "n" + number));
+                .forEach(partition -> Admin.of(client()).transfer(partition, "n" + number));
     }
 
     private void closeFronts(int number) {

@@ -1,5 +1,7 @@
 package io.ridgeline.it.modelbased.front;
 
+import io.ridgeline.admin.Admin;
+import io.ridgeline.admin.LayoutChange;
 import io.ridgeline.client.Append;
 import io.ridgeline.client.Erase;
 import io.ridgeline.client.EventData;
@@ -7,7 +9,6 @@ import io.ridgeline.client.Expect;
 import io.ridgeline.client.Group;
 import io.ridgeline.client.GroupMember;
 import io.ridgeline.client.GroupStart;
-import io.ridgeline.client.LayoutChange;
 import io.ridgeline.client.ParkedSelection;
 import io.ridgeline.client.Position;
 import io.ridgeline.client.Read;
@@ -121,7 +122,7 @@ public record JavaFront(RidgelineClient client) implements Front {
 
     @Override
     public void skip(int partition, Position.Place place) {
-        client.operations().skip(partition, place, "poison");
+        Admin.of(client).skip(partition, place, "poison");
     }
 
     @Override
@@ -268,12 +269,12 @@ public record JavaFront(RidgelineClient client) implements Front {
 
     @Override
     public void split(int partition) {
-        client.operations().changeLayout(LayoutChange.split(partition));
+        Admin.of(client).changeLayout(LayoutChange.split(partition));
     }
 
     @Override
     public void merge(int first, int second) {
-        client.operations().changeLayout(LayoutChange.merge(first, second));
+        Admin.of(client).changeLayout(LayoutChange.merge(first, second));
     }
 
     @Override

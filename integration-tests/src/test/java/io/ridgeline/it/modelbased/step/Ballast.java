@@ -2,6 +2,7 @@ package io.ridgeline.it.modelbased.step;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ridgeline.admin.Admin;
 import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.Source;
 import io.ridgeline.it.modelbased.expected.Limits;
@@ -62,7 +63,7 @@ final class Ballast {
 
     /// Waits until a backup would copy a trimmed event without its content.
     void awaitPurge(RecordedEvent event) {
-        var cluster = run.client().backups();
+        var cluster = Admin.of(run.client()).backups();
         Patience.eventually(() -> {
             var stored =
                     cluster.read(

@@ -2,6 +2,7 @@ package io.ridgeline.it.modelbased.step;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ridgeline.admin.Admin;
 import io.ridgeline.client.Erase;
 import io.ridgeline.client.Group;
 import io.ridgeline.client.Position;
@@ -45,8 +46,7 @@ final class DeletionSteps {
         Event event = run.choices().of(run.events().readable());
         RecordedEvent stored = run.client().get(event.id(), event.stream().key()).orElseThrow();
         int history =
-                run.client()
-                        .operations()
+                Admin.of(run.client())
                         .health()
                         .watermark(stored.partition())
                         .orElseThrow()

@@ -2,7 +2,8 @@ package io.ridgeline.it.modelbased.step;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ridgeline.client.LayoutStatus;
+import io.ridgeline.admin.Admin;
+import io.ridgeline.admin.LayoutStatus;
 import io.ridgeline.it.modelbased.front.Patience;
 import java.util.Set;
 
@@ -29,7 +30,7 @@ final class LayoutSteps {
     private static void awaitEnd(Run run, int parent) {
         Patience.eventually(() -> {
             assertThat(run.client().lineage().live()).doesNotContain(parent);
-            assertThat(run.client().operations().layout()).matches(LayoutStatus::settled);
+            assertThat(Admin.of(run.client()).layout()).matches(LayoutStatus::settled);
         });
         run.cluster().awaitHealthy();
     }

@@ -2,6 +2,7 @@ package io.ridgeline.it.modelbased.step;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ridgeline.admin.Admin;
 import io.ridgeline.it.modelbased.check.EventChecks;
 import io.ridgeline.it.modelbased.cluster.Deployment;
 import io.ridgeline.it.modelbased.expected.Erasure;
@@ -62,7 +63,7 @@ final class RecoverySteps {
     private static void rejoin(Deployment cluster, int number, String file) {
         String node = "n" + number;
         Patience.eventually(() ->
-                assertThat(cluster.client().operations().health().findings())
+                assertThat(Admin.of(cluster.client()).health().findings())
                         .filteredOn(finding -> finding.node().equals(node))
                         .isNotEmpty()
                         .allMatch(finding -> finding.code().equals("FENCED")));

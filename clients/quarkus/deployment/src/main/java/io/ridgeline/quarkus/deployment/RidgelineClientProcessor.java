@@ -16,7 +16,6 @@ import io.quarkus.runtime.configuration.ConfigUtils;
 import io.quarkus.runtime.metrics.MetricsFactory;
 import io.quarkus.smallrye.health.deployment.spi.HealthBuildItem;
 import io.ridgeline.client.EventIds;
-import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.quarkus.RidgelineClientProducer;
 import java.util.List;
 import java.util.Map;
@@ -63,12 +62,10 @@ final class RidgelineClientProcessor {
         return new ExtensionSslNativeSupportBuildItem(FEATURE);
     }
 
-    /// The client checks whether the machine has epoll, and event ids need fresh randomness.
+    /// Event ids need fresh randomness.
     @BuildStep
-    List<RuntimeInitializedClassBuildItem> initializedAtRunTime() {
-        return List.of(
-                new RuntimeInitializedClassBuildItem(RidgelineClient.class.getName()),
-                new RuntimeInitializedClassBuildItem(EventIds.class.getName()));
+    RuntimeInitializedClassBuildItem initializedAtRunTime() {
+        return new RuntimeInitializedClassBuildItem(EventIds.class.getName());
     }
 
     /// Quarkus keeps the node across live reloads, unless its configuration changes.

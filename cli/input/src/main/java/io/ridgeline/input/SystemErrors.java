@@ -1,4 +1,4 @@
-package io.ridgeline.admin;
+package io.ridgeline.input;
 
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;

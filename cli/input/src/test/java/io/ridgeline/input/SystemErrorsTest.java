@@ -1,4 +1,4 @@
-package io.ridgeline.admin;
+package io.ridgeline.input;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

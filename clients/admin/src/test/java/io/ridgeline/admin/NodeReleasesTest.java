@@ -1,4 +1,4 @@
-package io.ridgeline.client;
+package io.ridgeline.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
