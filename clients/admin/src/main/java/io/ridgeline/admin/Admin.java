@@ -30,8 +30,9 @@ import java.util.function.Consumer;
 /// ```
 ///
 /// A command blocks until it has taken effect, at most for the timeout of the client. If it fails
-/// with [ErrorCode#COMMAND_REFUSED], nothing was changed, and the message tells what to do first.
-/// After an [IndeterminateException], repeat it, which is always safe.
+/// with [io.ridgeline.client.ErrorCode#COMMAND_REFUSED], nothing was changed, and the message tells
+/// what to do first. After an [io.ridgeline.client.IndeterminateException], repeat it, which is
+/// always safe.
 ///
 /// The [operations][OperationResult] that have a dry run and a description, such as [QuorumChange],
 /// start from an [OperationContext].
@@ -238,7 +239,7 @@ public final class Admin {
     ///
     /// @param partition the number of its partition
     /// @param place its place there. A place in another history is refused with
-    ///   [ErrorCode#HISTORY_MISMATCH]
+    ///   [io.ridgeline.client.ErrorCode#HISTORY_MISMATCH]
     /// @param reason the reason, which is stored; at most 500 characters
     public void skip(int partition, Position.Place place, String reason) {
         ClusterCalls.await(

@@ -28,8 +28,8 @@ import java.util.function.BiConsumer;
 /// time for each partition.
 ///
 /// All methods block, try other nodes until the timeout of the client, and then throw
-/// [RidgelineException]. They can be repeated safely. Arguments and results are the messages of
-/// `backup.proto`, which documents their fields.
+/// [io.ridgeline.client.RidgelineException]. They can be repeated safely. Arguments and results are
+/// the messages of `backup.proto`, which documents their fields.
 public final class Backups {
     private static final Duration MEMBER_TIMEOUT = Duration.ofSeconds(15);
 
@@ -72,7 +72,8 @@ public final class Backups {
     }
 
     /// {@return a page of a partition's stored transactions, with at least one} Fails with
-    /// [ErrorCode#HISTORY_MISMATCH] if the partition was recovered since the backup point.
+    /// [io.ridgeline.client.ErrorCode#HISTORY_MISMATCH] if the partition was recovered since the
+    /// backup point.
     ///
     /// @param point names the partition and its history
     /// @param fromSequence a sequence in the first transaction
@@ -153,8 +154,9 @@ public final class Backups {
         return List.copyOf(answers.keySet());
     }
 
-    /// Begins or resumes the restore of a partition. Fails with [ErrorCode#COMMAND_REFUSED] if the
-    /// partition has already been used for anything else.
+    /// Begins or resumes the restore of a partition. Fails with
+    /// [io.ridgeline.client.ErrorCode#COMMAND_REFUSED] if the partition has already been used for
+    /// anything else.
     ///
     /// @param request describes the restore
     /// @return the sequence at which to continue
@@ -178,8 +180,8 @@ public final class Backups {
         command(AdminGrpc.getRestoreTransactionsMethod(), request, request.getPartition());
     }
 
-    /// Opens a restored partition to clients. Fails with [ErrorCode#COMMAND_REFUSED] if events are
-    /// missing.
+    /// Opens a restored partition to clients. Fails with
+    /// [io.ridgeline.client.ErrorCode#COMMAND_REFUSED] if events are missing.
     ///
     /// @param request names the partition
     public void finishRestore(FinishRestoreRequest request) {

@@ -10,8 +10,8 @@ import io.ridgeline.api.v1.ReplaceNode;
 import io.ridgeline.api.v1.SplitPartition;
 import java.util.List;
 
-/// A change of the layout, which assigns partitions to nodes. Pass it to [Operations#changeLayout]
-/// or [Operations#planLayout]. Immutable.
+/// A change of the layout, which assigns partitions to nodes. Pass it to [Admin#changeLayout] or
+/// [Admin#planLayout]. Immutable.
 public final class LayoutChange {
     private final ChangeLayoutRequest request;
 
@@ -39,7 +39,8 @@ public final class LayoutChange {
     }
 
     /// {@return a change that moves all replicas of some nodes to the others} It is refused with
-    /// [ErrorCode#WOULD_LOSE_REDUNDANCY] if fewer nodes than replicas would be left.
+    /// [io.ridgeline.client.ErrorCode#WOULD_LOSE_REDUNDANCY] if fewer nodes than replicas would be
+    /// left.
     ///
     /// @param nodes the names of the nodes, which may have failed
     public static LayoutChange remove(String... nodes) {
@@ -108,8 +109,9 @@ public final class LayoutChange {
         return new LayoutChange(numbered);
     }
 
-    /// {@return a copy of this change that is refused with [ErrorCode#COMMAND_REFUSED] unless the
-    /// layout has the given version} By default, any version is accepted.
+    /// {@return a copy of this change that is refused with
+    /// [io.ridgeline.client.ErrorCode#COMMAND_REFUSED] unless the layout has the given version} By
+    /// default, any version is accepted.
     ///
     /// @param version the version before the change
     public LayoutChange ifVersion(long version) {

@@ -38,7 +38,8 @@ import org.jspecify.annotations.Nullable;
 /// undone.
 ///
 /// All methods block. They act on the state of the cluster when this object was created, and the
-/// servers refuse them with [ErrorCode#COMMAND_REFUSED] if a log has changed since.
+/// servers refuse them with [io.ridgeline.client.ErrorCode#COMMAND_REFUSED] if a log has changed
+/// since.
 public final class QuorumRecovery {
     private static final int TOKEN_BYTES = 6;
 
@@ -229,7 +230,7 @@ public final class QuorumRecovery {
 
     /// Lists the events that a fenced replica has erased after its history forked from the
     /// recovered one. The recovery may have undone these erasures, so pass the result to
-    /// [Erase#events] before the [#rejoin]. Needs the role `admin`.
+    /// [io.ridgeline.client.Erase#events] before the [#rejoin]. Needs the role `admin`.
     ///
     /// @param partition the number of the partition
     /// @param node the node of the replica

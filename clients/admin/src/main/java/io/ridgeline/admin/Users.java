@@ -23,9 +23,9 @@ import java.util.List;
 /// Manages the users of the cluster. A change takes effect on all nodes, also on those that return
 /// later, and leaves an audit record. Thread-safe.
 ///
-/// All methods need the role `admin`, block, and throw [RidgelineException]. They are safe to
-/// repeat with the same token. Only the hash of a token leaves this process. The messages are those
-/// of `users.proto`, which documents their fields and the errors.
+/// All methods need the role `admin`, block, and throw [io.ridgeline.client.RidgelineException].
+/// They are safe to repeat with the same token. Only the hash of a token leaves this process. The
+/// messages are those of `users.proto`, which documents their fields and the errors.
 public final class Users {
     private static final int TOKEN_BYTES = 32;
 

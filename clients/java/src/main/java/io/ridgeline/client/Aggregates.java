@@ -169,8 +169,7 @@ public final class Aggregates<S> {
 
     /// Runs a command on a stream: loads the state, decides, and appends the new events. Blocks,
     /// and decides again after a conflict. Events without a creation time get the time of the
-    /// client's [clock][RidgelineClient#useClock], so that the new state is the same as after a
-    /// read.
+    /// client's clock, so that the new state is the same as after a read.
     ///
     /// @param stream the stream
     /// @param partitionKey the partition key of the stream; empty for the

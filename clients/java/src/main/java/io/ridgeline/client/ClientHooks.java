@@ -12,6 +12,7 @@ import java.util.concurrent.TimeoutException;
 /// applications: any release may change it.
 ///
 /// @hidden
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know this tag of Javadoc.
 public final class ClientHooks {
     private final ClusterConnection connection;
 

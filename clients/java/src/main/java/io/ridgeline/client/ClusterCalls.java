@@ -26,6 +26,7 @@ import java.util.concurrent.ConcurrentHashMap;
 /// repeated until it has a definite answer or the time is up, so it must be safe to repeat.
 ///
 /// @hidden
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know this tag of Javadoc.
 public final class ClusterCalls {
     /// The detail of an error of [#askMember] that names the node which answered instead.
     public static final String ANSWERED_BY = MemberCalls.ANSWERED_BY;

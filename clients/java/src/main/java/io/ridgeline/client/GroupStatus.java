@@ -193,7 +193,7 @@ public final class GroupStatus {
         return message.getGap();
     }
 
-    /// {@return the number of [skipped][Operations#skip] events in the whole cluster} Only
+    /// {@return the number of [skipped][RecordedEvent#isSkipped] events in the whole cluster} Only
     /// [Groups#status] reports it, and only for the group of a projection; otherwise it is 0.
     public long clusterSkippedEvents() {
         return message.getClusterSkippedEvents();

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 /// @param last the event of its version; null if there is none, or if that was trimmed
 /// @param types the types of the events that a typed state includes
 /// @param hasNewerSchema whether one of these events is newer than its record
-/// @param interruptions the client's [count][RidgelineClient#interruptions] at a time when the
-///   stream had the last event; [#UNCONFIRMED] if that is not known
+/// @param interruptions the client's count of them at a time when the stream had the last event;
+///   [#UNCONFIRMED] if that is not known
 record KnownAggregate<S>(
         Aggregate<S> aggregate,
         Revision revision,

@@ -108,8 +108,6 @@ public record Position(
     }
 
     /// {@return the position in a message of the gRPC API, without its key}
-    ///
-    /// @hidden
     public static Position of(io.ridgeline.api.v1.Position message) {
         SortedMap<Integer, Place> places = new TreeMap<>();
         for (PartitionPosition place : message.getPartitionsList()) {
@@ -120,8 +118,6 @@ public record Position(
     }
 
     /// {@return this position as a message of the gRPC API, without its key}
-    ///
-    /// @hidden
     public io.ridgeline.api.v1.Position toMessage() {
         io.ridgeline.api.v1.Position.Builder message = io.ridgeline.api.v1.Position.newBuilder();
         if (cluster != null) {

@@ -221,8 +221,6 @@ public final class RecordedEvent {
     /// A placeholder has the id, stream, version, sequence and time of the hidden event. Its type
     /// is `$skipped`, and it has none of the data, metadata or tags. A consumer that keeps count of
     /// versions must count it, and can otherwise ignore it.
-    ///
-    /// @see Operations#skip(RecordedEvent, String)
     public boolean isSkipped() {
         return (int) index().type == ReservedNames.SKIPPED_TYPE.length()
                 && type().equals(ReservedNames.SKIPPED_TYPE);

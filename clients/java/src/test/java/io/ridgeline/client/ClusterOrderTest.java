@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.InstanceOfAssertFactories.type;
 import static org.awaitility.Awaitility.await;
 
 import io.ridgeline.api.v1.AppendRequest;
@@ -295,8 +294,7 @@ class ClusterOrderTest {
                 try (Subscription subscription =
                         (ordered ? builder.ordered() : builder).start(seen)) {
                     // No server can tell when its answer has reached this client.
-                    Nodes known =
-                            assertThat(reader).extracting("nodes", type(Nodes.class)).actual();
+                    Nodes known = reader.events().connection().feeds().nodes();
                     await().until(() -> seen.data.size() == 10 && known.all().size() == 2);
                     first.stop();
                     append(10);

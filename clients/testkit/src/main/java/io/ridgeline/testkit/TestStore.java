@@ -211,7 +211,7 @@ public final class TestStore implements AutoCloseable {
     /// Replaces the store with an empty one at the same addresses, in which all nodes run. It has
     /// no events, groups, schemas or rules, and its clock is that of the system again.
     ///
-    /// The [attached][#attach] clients [start afresh][RidgelineClient#startAfresh]: their caches
+    /// The [attached][#attach] clients start afresh: their caches
     /// and the tables of their projections are empty, their subscriptions begin at the first event,
     /// and their members join new groups.
     ///

@@ -26,7 +26,7 @@ class SendOrderTest {
     }
 
     private static PendingAppend<?> pending(String stream) {
-        return new PendingAppend(
+        return new PendingAppend<Void>(
                 new EncodedAppend(new byte[0], 0), Slots.slotOf(stream), System.nanoTime()) {
             @Override
             protected void onAppended(byte[] message, int offset, int length) {}
