@@ -25,6 +25,10 @@
       <groupId>io.ridgeline</groupId>
       <artifactId>ridgeline-admin</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.ridgeline</groupId>
+      <artifactId>ridgeline-input</artifactId>
+    </dependency>
     <!-- gRPC brings it anyway. -->
     <dependency>
       <groupId>com.google.guava</groupId>

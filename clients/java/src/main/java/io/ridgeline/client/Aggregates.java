@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param <S> the type of the state, which must be immutable
 public final class Aggregates<S> {
-    private final RidgelineClient client;
+    private final EventCalls client;
     private final BiFunction<S, RecordedEvent, S> evolve;
     private final ConflictRetries retries;
     private final UnaryOperator<String> keyOfStream;
@@ -104,7 +104,7 @@ public final class Aggregates<S> {
         Source.OneStream source = sourceOf(stream, partitionKey);
         try (TurnLocks<Source>.Ticket turn = turns.join(List.of(source))) {
             // A transaction holds other turns, so waiting could deadlock.
-            if (!TransactionRun.isRunning()) {
+            if (!TransactionScope.isRunning()) {
                 turn.await();
             }
             return states.load(source).aggregate();
@@ -169,8 +169,7 @@ public final class Aggregates<S> {
 
     /// Runs a command on a stream: loads the state, decides, and appends the new events. Blocks,
     /// and decides again after a conflict. Events without a creation time get the time of the
-    /// client's [clock][RidgelineClient#useClock], so that the new state is the same as after a
-    /// read.
+    /// client's clock, so that the new state is the same as after a read.
     ///
     /// @param stream the stream
     /// @param partitionKey the partition key of the stream; empty for the
@@ -294,7 +293,10 @@ public final class Aggregates<S> {
 
     private CommandResult<S> repeatOf(List<RecordedEvent> stored, KnownAggregate<S> latest) {
         return new CommandResult<>(
-                latest.aggregate(), stored, AppendResult.ofRepeat(client, stored), true);
+                latest.aggregate(),
+                stored,
+                AppendResult.ofRepeat(client.connection(), stored),
+                true);
     }
 
     private CommandResult<S> resultOf(
@@ -323,7 +325,7 @@ public final class Aggregates<S> {
                 new Aggregate<>(state, result.lastVersion()), recorded, Optional.of(result), false);
     }
 
-    RidgelineClient client() {
+    EventCalls client() {
         return client;
     }
 
@@ -347,7 +349,7 @@ public final class Aggregates<S> {
     ///
     /// @param <S> the type of the state
     public static final class Builder<S> {
-        private final RidgelineClient client;
+        private final EventCalls client;
         private final S initial;
         private final BiFunction<S, RecordedEvent, S> evolve;
         private UnaryOperator<String> keyOfStream = stream -> "";
@@ -358,7 +360,7 @@ public final class Aggregates<S> {
         private int snapshotEvents = 100;
         private MissingEvents<S> missing = MissingEvents.none();
 
-        Builder(RidgelineClient client, S initial, BiFunction<S, RecordedEvent, S> evolve) {
+        Builder(EventCalls client, S initial, BiFunction<S, RecordedEvent, S> evolve) {
             this.client = client;
             this.initial = initial;
             this.evolve = evolve;

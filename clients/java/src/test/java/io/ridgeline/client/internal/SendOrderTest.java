@@ -25,8 +25,8 @@ class SendOrderTest {
         server.close();
     }
 
-    private static PendingAppend pending(String stream) {
-        return new PendingAppend(
+    private static PendingAppend<?> pending(String stream) {
+        return new PendingAppend<Void>(
                 new EncodedAppend(new byte[0], 0), Slots.slotOf(stream), System.nanoTime()) {
             @Override
             protected void onAppended(byte[] message, int offset, int length) {}
@@ -43,10 +43,10 @@ class SendOrderTest {
 
     @Test
     void anAppendToAnotherNodeWaitsForEarlierOnesOfItsKey() {
-        PendingAppend first = pending("a");
-        PendingAppend second = pending("a");
-        PendingAppend other = pending("a");
-        PendingAppend behind = pending("a");
+        PendingAppend<?> first = pending("a");
+        PendingAppend<?> second = pending("a");
+        PendingAppend<?> other = pending("a");
+        PendingAppend<?> behind = pending("a");
         assertThat(order.mayGo(first, "n1")).isTrue();
         assertThat(order.mayGo(second, "n1")).isTrue();
         assertThat(order.mayGo(other, "n2")).isFalse();

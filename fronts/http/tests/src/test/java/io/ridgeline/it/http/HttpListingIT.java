@@ -5,7 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.restassured.response.Response;
-import io.ridgeline.client.LayoutChange;
+import io.ridgeline.admin.Admin;
+import io.ridgeline.admin.LayoutChange;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.StreamPage;
 import io.ridgeline.it.process.Cli;
@@ -169,11 +170,11 @@ class HttpListingIT {
     void streamsFromBeforeAndAfterASplitAreListedOnce() {
         List<String> streams = names("split-", 40);
         streams.subList(0, 20).forEach(HttpListingIT::append);
-        client.operations().changeLayout(LayoutChange.split(0));
+        Admin.of(client).changeLayout(LayoutChange.split(0));
         cluster.eventually(
                 PATIENCE,
                 () -> {
-                    var layout = client.operations().layout();
+                    var layout = Admin.of(client).layout();
                     assertThat(layout.partition(4)).isPresent();
                     assertThat(layout.settled()).isTrue();
                 });
