@@ -35,6 +35,7 @@
     <module>clients/java</module>
     <module>server/launcher</module>
     <module>clients/admin</module>
+    <module>cli/server-commands</module>
     <module>cli</module>
     <module>plugins/storage-file</module>
     <module>plugins/quorum-majority</module>
@@ -323,6 +324,11 @@
       <dependency>
         <groupId>io.ridgeline</groupId>
         <artifactId>ridgeline-admin</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.ridgeline</groupId>
+        <artifactId>ridgeline-server-commands</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -21,6 +21,10 @@
       <artifactId>ridgeline-admin</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.ridgeline</groupId>
+      <artifactId>ridgeline-server-commands</artifactId>
+    </dependency>
+    <dependency>
       <!-- Only for the encoding of the transactions in backups. -->
       <groupId>io.ridgeline</groupId>
       <artifactId>ridgeline-spi</artifactId>

@@ -14,7 +14,7 @@ import io.ridgeline.cli.cluster.StatusCommand;
 import io.ridgeline.cli.cluster.SubscribersCommand;
 import io.ridgeline.cli.cluster.UpgradeCommand;
 import io.ridgeline.cli.cluster.UserCommand;
-import io.ridgeline.cli.command.CommonOptions;
+import io.ridgeline.cli.server.CommonOptions;
 import io.ridgeline.cli.events.AppendCommand;
 import io.ridgeline.cli.events.EraseCommand;
 import io.ridgeline.cli.events.EventCommand;

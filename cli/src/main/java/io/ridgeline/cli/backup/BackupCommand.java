@@ -1,7 +1,7 @@
 package io.ridgeline.cli.backup;
 
 import io.ridgeline.admin.json.JsonFields;
-import io.ridgeline.cli.command.CommonOptions;
+import io.ridgeline.cli.server.CommonOptions;
 import io.ridgeline.cli.command.ConsentOption;
 import io.ridgeline.cli.command.ServerOptions;
 import io.ridgeline.cli.output.CommandTally;

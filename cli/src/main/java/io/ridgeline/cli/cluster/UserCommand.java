@@ -3,7 +3,7 @@ package io.ridgeline.cli.cluster;
 import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.api.v1.UserChange;
 import io.ridgeline.api.v1.UserInfo;
-import io.ridgeline.cli.command.CommonOptions;
+import io.ridgeline.cli.server.CommonOptions;
 import io.ridgeline.cli.command.Confirmation;
 import io.ridgeline.cli.command.Converters;
 import io.ridgeline.cli.command.DurationConverter;

@@ -3,6 +3,7 @@ package io.ridgeline.cli.command;
 import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.cli.output.Terminal;
 import io.ridgeline.cli.output.UserError;
+import io.ridgeline.cli.server.CommonOptions;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;

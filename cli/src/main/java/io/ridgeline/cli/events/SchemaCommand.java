@@ -3,7 +3,7 @@ package io.ridgeline.cli.events;
 import io.ridgeline.admin.input.Encodings;
 import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.api.forms.Prefixes;
-import io.ridgeline.cli.command.CommonOptions;
+import io.ridgeline.cli.server.CommonOptions;
 import io.ridgeline.cli.command.Converters;
 import io.ridgeline.cli.command.InputFiles;
 import io.ridgeline.cli.command.MonitoringCommand;

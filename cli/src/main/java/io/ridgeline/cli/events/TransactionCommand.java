@@ -1,7 +1,7 @@
 package io.ridgeline.cli.events;
 
 import io.ridgeline.api.v1.LockedKey;
-import io.ridgeline.cli.command.CommonOptions;
+import io.ridgeline.cli.server.CommonOptions;
 import io.ridgeline.cli.command.ConsentOption;
 import io.ridgeline.cli.command.MonitoringCommand;
 import io.ridgeline.cli.output.Progress;

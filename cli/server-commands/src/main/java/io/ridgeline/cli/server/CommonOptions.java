@@ -1,4 +1,4 @@
-package io.ridgeline.cli.command;
+package io.ridgeline.cli.server;
 
 import picocli.CommandLine.Option;
 
