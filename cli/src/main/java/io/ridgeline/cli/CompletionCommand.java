@@ -1,10 +1,8 @@
 package io.ridgeline.cli;
 
 import io.ridgeline.admin.json.JsonFields;
-import io.ridgeline.admin.syntax.ServerSyntax;
 import io.ridgeline.cli.command.Subcommand;
 import picocli.AutoComplete;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 @Command(
@@ -18,9 +16,7 @@ import picocli.CommandLine.Command;
 final class CompletionCommand extends Subcommand {
     @Override
     public Integer call() {
-        CommandLine all = Ridgeline.commandLine(terminal());
-        ServerSyntax.addAll(all.getCommandSpec());
-        String script = AutoComplete.bash("ridgeline", all);
+        String script = AutoComplete.bash("ridgeline", Ridgeline.commandLine(terminal()));
         if (common.json) {
             printJson(new JsonFields().put("script", script));
         } else {

@@ -14,7 +14,6 @@ import io.ridgeline.cli.cluster.StatusCommand;
 import io.ridgeline.cli.cluster.SubscribersCommand;
 import io.ridgeline.cli.cluster.UpgradeCommand;
 import io.ridgeline.cli.cluster.UserCommand;
-import io.ridgeline.cli.server.CommonOptions;
 import io.ridgeline.cli.events.AppendCommand;
 import io.ridgeline.cli.events.EraseCommand;
 import io.ridgeline.cli.events.EventCommand;
@@ -33,6 +32,9 @@ import io.ridgeline.cli.output.Style;
 import io.ridgeline.cli.output.Terminal;
 import io.ridgeline.cli.process.ProcessCommand;
 import io.ridgeline.cli.retention.RetentionCommand;
+import io.ridgeline.cli.server.CommonOptions;
+import io.ridgeline.cli.server.ServerCommand;
+import io.ridgeline.cli.server.ServerTree;
 import io.ridgeline.cli.timer.TimerCommand;
 import java.util.List;
 import java.util.Locale;
@@ -44,6 +46,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 
 /// The `ridgeline` command. Exit codes: 0 ok, 1 failed, 2 wrong usage.
@@ -53,47 +56,54 @@ import picocli.CommandLine.Spec;
         synopsisSubcommandLabel = "COMMAND",
         versionProvider = Version.class)
 public final class Ridgeline implements Runnable, Supplier<Terminal> {
-    private static final List<Class<?>> COMMANDS =
+    private static final List<Task> TASKS =
             List.of(
-                    ServerCommands.Start.class,
-                    ServerCommands.Dev.class,
-                    AppendCommand.class,
-                    ImportCommand.class,
-                    ExportCommand.class,
-                    ReadCommand.class,
-                    GetCommand.class,
-                    StreamsCommand.class,
-                    SubscribeCommand.class,
-                    GroupCommand.class,
-                    ProjectionCommand.class,
-                    ProcessCommand.class,
-                    TimerCommand.class,
-                    TrimCommand.class,
-                    EraseCommand.class,
-                    RetentionCommand.class,
-                    SchemaCommand.class,
-                    StatusCommand.class,
-                    HealthCommand.class,
-                    SubscribersCommand.class,
-                    TransactionCommand.class,
-                    AuditCommand.class,
-                    DiagnosticsCommand.class,
-                    LayoutCommand.class,
-                    NodeCommand.class,
-                    BalanceCommand.class,
-                    PartitionCommand.class,
-                    EventCommand.class,
-                    UpgradeCommand.class,
-                    BackupCommand.class,
-                    RestoreCommand.class,
-                    BenchCommand.class,
-                    ServerCommands.Config.class,
-                    ServerCommands.Providers.class,
-                    ServerCommands.Storage.class,
-                    ServerCommands.Identity.class,
-                    ServerCommands.Cluster.class,
-                    UserCommand.class,
-                    CompletionCommand.class);
+                    new Task("Set up and run nodes", ServerTree.COMMANDS),
+                    Task.of(
+                            "Write and read events",
+                            AppendCommand.class,
+                            ReadCommand.class,
+                            GetCommand.class,
+                            StreamsCommand.class,
+                            SubscribeCommand.class,
+                            TimerCommand.class,
+                            SchemaCommand.class),
+                    Task.of(
+                            "Manage consumers",
+                            GroupCommand.class,
+                            ProjectionCommand.class,
+                            ProcessCommand.class),
+                    Task.of(
+                            "Delete events",
+                            TrimCommand.class,
+                            EraseCommand.class,
+                            RetentionCommand.class,
+                            EventCommand.class),
+                    Task.of(
+                            "Move and back up data",
+                            ImportCommand.class,
+                            ExportCommand.class,
+                            BackupCommand.class,
+                            RestoreCommand.class),
+                    Task.of(
+                            "Inspect a cluster",
+                            StatusCommand.class,
+                            HealthCommand.class,
+                            LayoutCommand.class,
+                            SubscribersCommand.class,
+                            TransactionCommand.class,
+                            AuditCommand.class,
+                            DiagnosticsCommand.class),
+                    Task.of(
+                            "Change a cluster",
+                            NodeCommand.class,
+                            BalanceCommand.class,
+                            PartitionCommand.class,
+                            UpgradeCommand.class,
+                            UserCommand.class),
+                    Task.of("Tools", BenchCommand.class, CompletionCommand.class));
+
+    private static final List<Class<?>> COMMANDS = Task.commandsOf(TASKS);
 
     @Spec CommandSpec spec;
     @Mixin CommonOptions common;
@@ -152,20 +162,33 @@ public final class Ridgeline implements Runnable, Supplier<Terminal> {
     private static CommandLine commandLine(Terminal terminal, List<Class<?>> commands) {
         CommandLine line = new CommandLine(new Ridgeline(terminal));
         commands.forEach(line::addSubcommand);
+        Task.groupHelp(line, TASKS);
         // `@FILE` is the data of an event, not a file with arguments.
         return line.setExpandAtFiles(false);
     }
 
-    /// {@return the command that the first argument names, or else all commands} Inspecting all of
-    /// them takes longer than most commands run.
+    /// {@return the commands that these arguments need}
     private static List<Class<?>> commandsFor(String... arguments) {
-        for (Class<?> command : COMMANDS) {
-            if (arguments.length > 0
-                    && command.getAnnotation(Command.class).name().equals(arguments[0])) {
-                return List.of(command);
-            }
+        List<String> words = List.of(arguments);
+        return words.contains("--version") && List.of("--version", "--json").containsAll(words)
+                ? List.of()
+                : ServerTree.namedOrAll(COMMANDS, arguments);
+    }
+
+    /// The script passes the commands of the server to that program.
+    private static int execute(ParseResult parsed) {
+        Integer helped = CommandLine.executeHelpRequest(parsed);
+        if (helped != null) {
+            return helped;
         }
-        return COMMANDS;
+        CommandLine named = parsed.asCommandLineList().getLast();
+        if (named.getCommandSpec().userObject() instanceof ServerCommand) {
+            throw new ParameterException(
+                    named,
+                    "the server runs this command: begin with '%s', and use the 'ridgeline' script"
+                            .formatted(named.getCommandSpec().qualifiedName()));
+        }
+        return new CommandLine.RunLast().execute(parsed);
     }
 
     /// The words after `--` are not options; they may belong to another program.
@@ -200,6 +223,7 @@ public final class Ridgeline implements Runnable, Supplier<Terminal> {
                                         terminal.outStyle() == Style.COLOURED
                                                 ? CommandLine.Help.Ansi.ON
                                                 : CommandLine.Help.Ansi.OFF))
+                        .setExecutionStrategy(Ridgeline::execute)
                         .setParameterExceptionHandler((wrong, given) -> errors.usage(wrong))
                         .setExecutionExceptionHandler(
                                 (failed, at, parsed) -> errors.failed(failed, at.getCommandSpec()));

@@ -699,6 +699,12 @@ class CommandsTest {
         }
 
         @Test
+        void aUserIsNotAddedToBothAFileAndACluster() {
+            assertThat(bad(2, "user", "add", "ann", "--config", "node.properties"))
+                    .contains("do not go with --server");
+        }
+
+        @Test
         void mentionsTheHelp() {
             assertThat(run("read").err())
                     .isEqualTo(

@@ -2,9 +2,8 @@ package io.ridgeline.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ridgeline.admin.syntax.ServerCommand;
-import io.ridgeline.admin.syntax.ServerSyntax;
 import io.ridgeline.cli.output.Terminal;
+import io.ridgeline.cli.server.ServerCommand;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.HashMap;
@@ -151,12 +150,11 @@ class IrreversibleCommandsTest {
                                         new HashMap<>(),
                                         Set.of()))
                         .getCommandSpec();
-        ServerSyntax.addAll(root);
         collect(root);
     }
 
     private void collect(CommandSpec command) {
-        if (command.subcommands().isEmpty() || ServerCommand.of(command).isPresent()) {
+        if (command.subcommands().isEmpty() || command.userObject() instanceof ServerCommand) {
             commands.put(command.qualifiedName().substring("ridgeline ".length()), command);
         }
         command.subcommands().values().forEach(each -> collect(each.getCommandSpec()));

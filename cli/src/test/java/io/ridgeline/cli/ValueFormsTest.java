@@ -156,6 +156,10 @@ class ValueFormsTest {
     /// The labels of names, numbers, words and files, which have one form each.
     private static final Set<String> PLAIN =
             Set.of(
+                    "ADDRESS",
+                    "KEY=VALUE",
+                    "LIST|all",
+                    "NAME=HOST",
                     "B",
                     "COMMAND",
                     "D|@FILE|-",

@@ -1,6 +1,8 @@
 package io.ridgeline.server;
 
+import io.ridgeline.cli.server.ConfigOptions;
 import io.ridgeline.runtime.config.NodeConfiguration;
+import io.ridgeline.server.command.Settings;
 import io.ridgeline.spi.config.ConfigurationException;
 import io.smallrye.config.PropertiesConfigSource;
 import io.smallrye.config.SmallRyeConfigBuilder;
@@ -8,8 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -26,19 +26,16 @@ final class ConfigLoader {
     /// Loads and validates the configuration before anything is started, and makes Quarkus use the
     /// same sources.
     ///
-    /// @param properties the keys from the command line
-    /// @param configFile the configuration file; empty for the default one, which need not exist
     /// @throws ConfigurationException if the configuration is not valid
-    static NodeConfiguration load(
-            SortedMap<String, String> properties, Optional<String> configFile) {
-        properties.forEach(ConfigLoader::setProperty);
+    static NodeConfiguration load(ConfigOptions options) {
+        Settings.properties(options.settings).forEach(ConfigLoader::setProperty);
         SmallRyeConfigBuilder builder =
                 new SmallRyeConfigBuilder().addDefaultInterceptors().addSystemSources();
-        Path file = configFile.map(Path::of).orElse(DEFAULT_FILE);
+        Path file = options.file == null ? DEFAULT_FILE : options.file.toPath();
         if (Files.isRegularFile(file)) {
             builder.withSources(checked(ConfigFile.read(file), file));
             ConfigFile.set(file);
-        } else if (configFile.isPresent()) {
+        } else if (options.file != null) {
             throw new ConfigurationException("--config " + file + ": no such file");
         }
         NodeConfiguration configuration = NodeConfiguration.of(builder.build(), System.getenv());

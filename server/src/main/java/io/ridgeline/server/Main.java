@@ -3,8 +3,17 @@ package io.ridgeline.server;
 import io.quarkus.runtime.Quarkus;
 import io.quarkus.runtime.annotations.QuarkusMain;
 import io.ridgeline.admin.json.JsonFields;
-import io.ridgeline.admin.syntax.ServerCommand;
-import io.ridgeline.admin.syntax.ServerSyntax;
+import io.ridgeline.cli.server.ClusterSyntax;
+import io.ridgeline.cli.server.ConfigSyntax;
+import io.ridgeline.cli.server.ConfiguredCommand;
+import io.ridgeline.cli.server.DevSyntax;
+import io.ridgeline.cli.server.IdentitySyntax;
+import io.ridgeline.cli.server.ProvidersSyntax;
+import io.ridgeline.cli.server.ServerCommand;
+import io.ridgeline.cli.server.ServerTree;
+import io.ridgeline.cli.server.StartSyntax;
+import io.ridgeline.cli.server.StorageSyntax;
+import io.ridgeline.cli.server.UserSyntax;
 import io.ridgeline.runtime.config.ConfigSetting;
 import io.ridgeline.runtime.config.NodeConfiguration;
 import io.ridgeline.runtime.config.RidgelineConfig;
@@ -12,7 +21,6 @@ import io.ridgeline.runtime.config.TlsProperties;
 import io.ridgeline.runtime.node.service.ListenPorts;
 import io.ridgeline.runtime.provider.ProviderKind;
 import io.ridgeline.runtime.repair.StorageVerification;
-import io.ridgeline.server.command.Arguments;
 import io.ridgeline.server.command.CommandError;
 import io.ridgeline.server.command.UsageException;
 import io.ridgeline.server.dev.DevCommand;
@@ -51,58 +59,55 @@ public final class Main {
         } catch (ConfigurationException e) {
             System.exit(fail(e, json));
         }
-        ServerSyntax syntax = ServerSyntax.of(args.length == 0 ? "" : args[0]);
-        if (arguments.contains("--help") || arguments.contains("-h")) {
-            System.out.println(syntax.help());
-            return;
-        }
         int code;
         try {
-            Arguments parsed = Arguments.parse(args);
-            code = run(parsed);
-            if (parsed.command() == ServerCommand.START) {
+            ServerCommand command =
+                    StartSyntax.recognize(args).or(() -> ServerTree.parse(args)).orElse(null);
+            code = command == null ? 0 : run(command);
+            if (command instanceof StartSyntax) {
                 // A started node exits when Quarkus does.
                 return;
             }
         } catch (ParameterException e) {
-            new CommandError("USAGE", String.valueOf(e.getMessage())).print(json);
-            if (!json) {
-                System.err.println(syntax.help());
-            }
-            code = USAGE;
+            code = usage(e, e.getCommandLine().getCommandSpec().qualifiedName(), json);
         } catch (UsageException e) {
-            new CommandError("USAGE", e.getMessage() + "; see '" + syntax.helpCommand() + "'")
-                    .print(json);
-            code = USAGE;
+            code = usage(e, ServerTree.qualifiedName(args), json);
         } catch (BindException | RuntimeException e) {
             code = exitCode(e, json);
         }
         System.exit(code);
     }
 
-    private static int run(Arguments line) throws BindException {
-        return switch (line.command()) {
-            case START -> start(line, configuration(line));
-            case CONFIG_SHOW -> showConfig(line, configuration(line));
-            case PROVIDERS -> ProvidersCommand.run(configuration(line), line.json());
-            case STORAGE_VERIFY -> verify(line, configuration(line));
-            case STORAGE_REPAIR ->
-                    RepairCommand.run(NodeArguments.of(line), configuration(line), line.json());
-            case IDENTITY_SHOW -> IdentityCommand.show(withIdentity(line), line.json());
-            case IDENTITY_CREATE -> IdentityCommand.create(withIdentity(line), line.json());
-            case CLUSTER_INIT, CLUSTER_ADD, CLUSTER_RENEW -> ClusterCommand.run(line);
-            case USER_ADD -> UserCommand.run(line);
-            case DEV, DEV_RESTART -> DevCommand.run(line);
+    private static int usage(Exception wrong, String command, boolean json) {
+        new CommandError("USAGE", wrong.getMessage() + "; see '" + command + " --help'")
+                .print(json);
+        return USAGE;
+    }
+
+    private static int run(ServerCommand command) throws BindException {
+        boolean json = command.common.json;
+        return switch (command) {
+            case StartSyntax line -> start(configuration(line), json);
+            case ConfigSyntax.Show line -> showConfig(configuration(line), json);
+            case ProvidersSyntax line -> ProvidersCommand.run(configuration(line), json);
+            case StorageSyntax.Verify line -> verify(configuration(line), json);
+            case StorageSyntax.Repair line -> RepairCommand.run(line);
+            case IdentitySyntax.Show line -> IdentityCommand.show(withIdentity(line), json);
+            case IdentitySyntax.Create line -> IdentityCommand.create(withIdentity(line), json);
+            case ClusterSyntax.FolderCommand line -> ClusterCommand.run(line);
+            case UserSyntax.Add line -> UserCommand.run(line);
+            case DevSyntax line -> DevCommand.run(line);
+            case DevSyntax.Restart line -> DevCommand.run(line);
         };
     }
 
-    private static NodeConfiguration configuration(Arguments line) {
-        return ConfigLoader.load(NodeArguments.of(line).properties(), line.value("--config"));
+    private static NodeConfiguration configuration(ConfiguredCommand line) {
+        return ConfigLoader.load(line.config);
     }
 
     /// Loads the configuration with the cluster transport in place of the default one, which has no
     /// identity. Only a cluster needs an identity.
-    private static NodeConfiguration withIdentity(Arguments line) {
+    private static NodeConfiguration withIdentity(ConfiguredCommand line) {
         NodeConfiguration configuration = configuration(line);
         if (!transportIsDefault(configuration)) {
             return configuration;
@@ -118,7 +123,7 @@ public final class Main {
                                 && each.source().equals("default"));
     }
 
-    private static int start(Arguments line, NodeConfiguration configuration) throws BindException {
+    private static int start(NodeConfiguration configuration, boolean json) throws BindException {
         RidgelineConfig values = configuration.values();
         int port = ListenPorts.reserve(values.host(), values.port(), "--port");
         if (values.managementPort() == port) {
@@ -141,12 +146,11 @@ public final class Main {
                     System.setProperty("quarkus.otel.sdk.disabled", "false");
                     System.setProperty("quarkus.otel.exporter.otlp.endpoint", endpoint);
                 });
-        NodeApplication.setJson(line.json());
+        NodeApplication.setJson(json);
         NodeExit.install(configuration.values().stopGrace());
         Quarkus.run(
                 NodeApplication.class,
-                (code, thrown) ->
-                        NodeExit.exit(thrown == null ? code : exitCode(thrown, line.json())));
+                (code, thrown) -> NodeExit.exit(thrown == null ? code : exitCode(thrown, json)));
         return 0;
     }
 
@@ -173,8 +177,8 @@ public final class Main {
         return FAILED;
     }
 
-    private static int showConfig(Arguments line, NodeConfiguration configuration) {
-        if (!line.json()) {
+    private static int showConfig(NodeConfiguration configuration, boolean json) {
+        if (!json) {
             configuration.warnings().forEach(each -> System.err.println("ridgeline: " + each));
         }
         List<ConfigSetting> all = configuration.settings();
@@ -183,7 +187,7 @@ public final class Main {
                 Math.min(40, all.stream().mapToInt(each -> each.value().length()).max().orElse(0));
         for (ConfigSetting each : all) {
             System.out.println(
-                    line.json()
+                    json
                             ? new JsonFields()
                                     .put("key", each.key())
                                     .put("value", each.value())
@@ -195,10 +199,10 @@ public final class Main {
         return 0;
     }
 
-    private static int verify(Arguments line, NodeConfiguration configuration) {
+    private static int verify(NodeConfiguration configuration, boolean json) {
         VerificationReport report = StorageVerification.run(configuration);
         boolean ok = report.problems().isEmpty();
-        if (line.json()) {
+        if (json) {
             System.out.println(
                     new JsonFields()
                             .put("ok", ok)

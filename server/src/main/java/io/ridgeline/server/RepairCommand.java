@@ -1,6 +1,7 @@
 package io.ridgeline.server;
 
 import io.ridgeline.admin.json.JsonFields;
+import io.ridgeline.cli.server.StorageSyntax;
 import io.ridgeline.runtime.config.NodeConfiguration;
 import io.ridgeline.runtime.repair.StorageRepair;
 import io.ridgeline.runtime.repair.StorageRepair.Finding;
@@ -13,34 +14,31 @@ import java.util.List;
 final class RepairCommand {
     private RepairCommand() {}
 
-    static int run(NodeArguments line, NodeConfiguration configuration, boolean json) {
-        if (!line.dryRun()
-                && !line.yes()
-                && !isConfirmed(repair(line, configuration, true), json)) {
+    static int run(StorageSyntax.Repair line) {
+        RepairedPartitions partitions = RepairedPartitions.of(line.partitions);
+        NodeConfiguration configuration = ConfigLoader.load(line.config);
+        boolean json = line.common.json;
+        if (!line.dryRun
+                && !line.yes
+                && !isConfirmed(
+                        StorageRepair.run(configuration, true, line.isCopy, partitions::contains),
+                        json)) {
             System.err.println("nothing was changed");
             return 1;
         }
-        Report report = repair(line, configuration, line.dryRun());
+        Report report =
+                StorageRepair.run(configuration, line.dryRun, line.isCopy, partitions::contains);
         for (Finding finding : report.findings()) {
-            System.out.println(json ? json(finding) : text(finding, line.dryRun()));
+            System.out.println(json ? json(finding) : text(finding, line.dryRun));
         }
         if (!json) {
             System.out.printf(
                     "%d partitions checked, %d with problems%s%n",
                     report.partitions(),
                     report.findings().stream().map(Finding::partition).distinct().count(),
-                    line.dryRun() ? "; nothing was changed" : "");
+                    line.dryRun ? "; nothing was changed" : "");
         }
         return 0;
-    }
-
-    private static Report repair(
-            NodeArguments line, NodeConfiguration configuration, boolean dryRun) {
-        return StorageRepair.run(
-                configuration,
-                dryRun,
-                line.isCopy(),
-                partition -> line.allPartitions() || line.partitions().contains(partition));
     }
 
     /// Asks if a plan can lose events. Scripts cannot be asked, and need `--yes`.

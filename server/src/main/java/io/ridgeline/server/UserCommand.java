@@ -2,12 +2,11 @@ package io.ridgeline.server;
 
 import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.api.forms.Prefixes;
+import io.ridgeline.cli.server.UserSyntax;
 import io.ridgeline.runtime.access.UserFile;
-import io.ridgeline.server.command.Arguments;
 import io.ridgeline.server.command.UsageException;
 import io.ridgeline.spi.config.PrivateFiles;
 import java.nio.file.Path;
-import java.util.SortedMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -20,19 +19,14 @@ final class UserCommand {
     private UserCommand() {}
 
     /// {@return the exit code}
-    static int run(Arguments arguments) {
-        SortedMap<String, String> properties = arguments.properties();
+    static int run(UserSyntax.Add line) {
         try {
             add(
-                    arguments.parameter(),
-                    arguments.value("--role").orElse(""),
-                    withoutStars(arguments.value("--streams").orElse(null)),
-                    ConfigLoader.load(properties, arguments.value("--config"))
-                            .values()
-                            .auth()
-                            .users()
-                            .orElse(DEFAULT_FILE),
-                    arguments.json());
+                    line.name,
+                    String.join(",", line.user.roles),
+                    withoutStars(line.streams.isEmpty() ? null : String.join(",", line.streams)),
+                    ConfigLoader.load(line.config).values().auth().users().orElse(DEFAULT_FILE),
+                    line.common.json);
             return 0;
         } catch (IllegalArgumentException e) {
             throw new UsageException(String.valueOf(e.getMessage()), e);

@@ -6,31 +6,28 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ridgeline.runtime.repair.StorageRepair.Action;
 import io.ridgeline.runtime.repair.StorageRepair.Finding;
 import io.ridgeline.runtime.repair.StorageRepair.Report;
-import io.ridgeline.server.command.Arguments;
 import io.ridgeline.spi.PartitionId;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class RepairOptionsTest {
-    private static NodeArguments repair(String partitions) {
-        return NodeArguments.of(Arguments.parse("storage", "repair", "--partitions", partitions));
+    private static RepairedPartitions repair(String partitions) {
+        return RepairedPartitions.of(List.of(partitions));
     }
 
     @Test
     void partitionsOfTheSystemAreTakenInEveryFormThatIsPrinted() {
         PartitionId system = new PartitionId(Integer.MIN_VALUE);
-        assertThat(repair("0, " + system).partitions()).containsExactly(new PartitionId(0), system);
-        assertThat(repair("0," + system.value()).partitions())
+        assertThat(repair("0, " + system).named()).containsExactly(new PartitionId(0), system);
+        assertThat(repair("0," + system.value()).named())
                 .containsExactly(new PartitionId(0), system);
         assertThatThrownBy(() -> repair("4294967296")).hasMessageContaining("such as 7,9, or all");
     }
 
     @Test
     void allPartitionsCanBeNamedAtOnce() {
-        assertThat(repair("all").allPartitions()).isTrue();
-        assertThat(repair("7").allPartitions()).isFalse();
-        assertThatThrownBy(() -> NodeArguments.of(Arguments.parse("start", "--partitions", "all")))
-                .hasMessageContaining("only for `ridgeline storage repair`");
+        assertThat(repair("all").all()).isTrue();
+        assertThat(repair("7").all()).isFalse();
     }
 
     @Test

@@ -1,12 +1,12 @@
 package io.ridgeline.cli.backup;
 
 import io.ridgeline.admin.json.JsonFields;
-import io.ridgeline.cli.server.CommonOptions;
 import io.ridgeline.cli.command.ConsentOption;
 import io.ridgeline.cli.command.ServerOptions;
 import io.ridgeline.cli.output.CommandTally;
 import io.ridgeline.cli.output.Progress;
 import io.ridgeline.cli.output.Table;
+import io.ridgeline.cli.server.CommonOptions;
 import io.ridgeline.client.RidgelineClient;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -3,7 +3,6 @@ package io.ridgeline.cli.cluster;
 import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.api.v1.UserChange;
 import io.ridgeline.api.v1.UserInfo;
-import io.ridgeline.cli.server.CommonOptions;
 import io.ridgeline.cli.command.Confirmation;
 import io.ridgeline.cli.command.Converters;
 import io.ridgeline.cli.command.DurationConverter;
@@ -11,6 +10,9 @@ import io.ridgeline.cli.command.MonitoringCommand;
 import io.ridgeline.cli.command.Prefix;
 import io.ridgeline.cli.output.Table;
 import io.ridgeline.cli.output.UserError;
+import io.ridgeline.cli.server.CommonOptions;
+import io.ridgeline.cli.server.ConfigOptions;
+import io.ridgeline.cli.server.NewUserOptions;
 import io.ridgeline.client.Outcome;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.RidgelineException;
@@ -117,16 +119,13 @@ public final class UserCommand {
             description = "Add a user, and print its token.",
             footer = {
                 "",
-                "Without --server and RIDGELINE_SERVER, the user is added to a file instead; see 'ridgeline user --help'."
+                "With --server, or with RIDGELINE_SERVER and neither --config nor -D, the user is added to all nodes of a running cluster. Otherwise, it is added to the local file that ridgeline.auth.users names, and only --role and --streams describe it."
             })
     static final class Add extends Change {
-        @Option(
-                names = "--role",
-                paramLabel = "ROLE",
-                split = ",",
-                description =
-                        "reader, writer (also reads), trimmer (also writes, and deletes events), eraser, operator or admin. Without a role, the user sees only the status and the metrics of nodes.")
-        List<String> roles = new ArrayList<>();
+        @Mixin NewUserOptions rights = new NewUserOptions();
+
+        /// For the form that the server runs.
+        @Mixin ConfigOptions config = new ConfigOptions();
 
         @Option(
                 names = "--streams",
@@ -134,7 +133,7 @@ public final class UserCommand {
                 split = "\\s*,\\s*",
                 splitSynopsisLabel = ",",
                 converter = Converters.Prefixes.class,
-                description = "Limit the user to streams that begin with one of these prefixes.")
+                description = NewUserOptions.STREAMS)
         List<Prefix> streams = new ArrayList<>();
 
         @Option(
@@ -153,10 +152,13 @@ public final class UserCommand {
 
         @Override
         protected void run(RidgelineClient client) {
+            if (config.file != null || !config.settings.isEmpty()) {
+                throw usage("--config and -D choose a local file, and do not go with --server");
+            }
             UserInfo.Builder user =
                     UserInfo.newBuilder()
                             .setName(name)
-                            .addAllRoles(roles.stream().map(String::strip).toList())
+                            .addAllRoles(rights.roles.stream().map(String::strip).toList())
                             .setCertificate(certificate)
                             .setSubject(subject);
             if (!streams.equals(List.of(new Prefix("*")))) {

@@ -1,12 +1,12 @@
 package io.ridgeline.cli.events;
 
 import io.ridgeline.api.v1.LockedKey;
-import io.ridgeline.cli.server.CommonOptions;
 import io.ridgeline.cli.command.ConsentOption;
 import io.ridgeline.cli.command.MonitoringCommand;
 import io.ridgeline.cli.output.Progress;
 import io.ridgeline.cli.output.Table;
 import io.ridgeline.cli.output.Units;
+import io.ridgeline.cli.server.CommonOptions;
 import io.ridgeline.client.RidgelineClient;
 import java.util.Comparator;
 import java.util.List;

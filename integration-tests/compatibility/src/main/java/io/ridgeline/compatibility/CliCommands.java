@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import picocli.CommandLine.Model.ArgGroupSpec;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
@@ -24,6 +25,12 @@ record CliCommands(CommandSpec root) {
             Pattern.compile(": ([a-z][\\w-]*(?:, [\\w-]+)* or [\\w-]+(?:\\.\\d+)?)[.;]");
 
     private static final Pattern ALIAS = Pattern.compile("Also accepts ([\\w-]+),");
+
+    /// The default of an option that overrides a key, or a setting of an existing cluster.
+    private static final Pattern STATED_DEFAULT = Pattern.compile("Default: (\\S+)\\.$");
+
+    /// A name, because this class also runs with the CLI of release 0.5.0, which lacks the package.
+    private static final String SERVER_PACKAGE = "io.ridgeline.cli.server";
 
     private static final Pattern DATE = Pattern.compile("\\d{4}-\\d\\d-\\d\\d");
 
@@ -41,18 +48,30 @@ record CliCommands(CommandSpec root) {
 
     /// {@return the commands that do something, without groups and the commands of the server}
     List<CommandSpec> leaves() {
-        List<CommandSpec> leaves = new ArrayList<>();
-        addLeaves(root, leaves);
-        return leaves;
+        return tree(root)
+                .filter(command -> command.subcommands().isEmpty() && !isOfServer(command))
+                .filter(command -> command.unmatchedArgsBindings().isEmpty())
+                .toList();
     }
 
-    private static void addLeaves(CommandSpec command, List<CommandSpec> leaves) {
-        if (command.subcommands().isEmpty() && command.unmatchedArgsBindings().isEmpty()) {
-            leaves.add(command);
-        }
-        command.subcommands().values().stream()
-                .distinct()
-                .forEach(each -> addLeaves(each.getCommandSpec(), leaves));
+    /// {@return the commands that only the server runs; none in release 0.5.0}
+    List<CommandSpec> serverCommands() {
+        // Groups have only --json and --help.
+        return tree(root)
+                .filter(command -> isOfServer(command) && command.options().size() > 2)
+                .toList();
+    }
+
+    private static boolean isOfServer(CommandSpec command) {
+        return command.userObject().getClass().getPackageName().equals(SERVER_PACKAGE);
+    }
+
+    private static Stream<CommandSpec> tree(CommandSpec command) {
+        return Stream.concat(
+                Stream.of(command),
+                command.subcommands().values().stream()
+                        .distinct()
+                        .flatMap(each -> tree(each.getCommandSpec())));
     }
 
     /// {@return the words of a command after `ridgeline`}
@@ -115,6 +134,10 @@ record CliCommands(CommandSpec root) {
         if (argument.defaultValue() != null) {
             // A time without a unit is in seconds.
             return Optional.of(argument.defaultValue().replaceFirst("^(\\d+)s$", "$1"));
+        }
+        Matcher stated = STATED_DEFAULT.matcher(String.join(" ", argument.description()));
+        if (stated.find()) {
+            return Optional.of(stated.group(1));
         }
         Object initial = argument.initialValue();
         return Optional.ofNullable(initial)

@@ -1,7 +1,9 @@
 package io.ridgeline.compatibility;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import picocli.CommandLine.Model.ArgSpec;
@@ -28,25 +30,50 @@ final class CommandsPage {
 
             With `--json`, a command prints one object per line on standard output. An error goes to standard error, as an object
             with the fields `error` (a code), `message` and `details`. Later releases may add fields and codes.
-
-            ## Server commands
-
-            These commands run a node or work on its files. They read its [configuration](configuration.md).
             """;
 
     private final StringBuilder page = new StringBuilder(Markdown.GENERATED + INTRODUCTION);
 
     private CommandsPage() {}
 
-    static String generate(CliCommands cli, ServerCommands server) {
+    static String generate(CliCommands cli) {
         CommandsPage commands = new CommandsPage();
-        server.pages().forEach(help -> commands.addBlock(help.text().stripTrailing()));
+        commands.addParagraph("Every command has these options:");
+        commands.addTable(mixedIn(cli.root(), COMMON_MIXIN));
+        commands.addServerCommands(cli.serverCommands());
         commands.addClientCommands(cli.leaves());
         return commands.page.toString();
     }
 
-    private void addClientCommands(List<CommandSpec> commands) {
-        addParagraph("## Client commands");
+    private void addServerCommands(List<CommandSpec> commands) {
+        addParagraph("## Server commands");
+        addParagraph(
+                "These commands run a node or work on its files. So does [`user add`](#user-add) without a server.");
+        addOverview(commands);
+        addParagraph(
+                "Commands with `[node options]` read the [configuration](configuration.md) of a node:");
+        addTable(nodeOptions(commands.getFirst()));
+        commands.forEach(this::addCommand);
+    }
+
+    /// {@return the options that a command shares with `start`; none unless it has them all}
+    private static List<ArgSpec> nodeOptions(CommandSpec command) {
+        List<ArgSpec> options =
+                new ArrayList<>(
+                        Objects.requireNonNull(command.root().subcommands().get("start"))
+                                .getCommandSpec()
+                                .options());
+        List<String> common =
+                mixedIn(command, COMMON_MIXIN).stream().map(CommandsPage::label).toList();
+        options.removeIf(option -> common.contains(label(option)));
+        options.sort(Comparator.comparing(CommandsPage::label));
+        List<String> labels = command.options().stream().map(CommandsPage::label).toList();
+        return options.stream().map(CommandsPage::label).allMatch(labels::contains)
+                ? options
+                : List.of();
+    }
+
+    private void addOverview(List<CommandSpec> commands) {
         page.append("\n| command | purpose |\n| --- | --- |\n");
         for (CommandSpec command : commands) {
             String words = CliCommands.words(command);
@@ -55,8 +82,11 @@ final class CommandsPage {
                             "[`%s`](#%s)".formatted(words, words.replace(' ', '-')),
                             summary(command)));
         }
-        addParagraph("Every client command has these options:");
-        addTable(mixedIn(commands.getFirst(), COMMON_MIXIN));
+    }
+
+    private void addClientCommands(List<CommandSpec> commands) {
+        addParagraph("## Client commands");
+        addOverview(commands);
         addParagraph("Commands with `[connection options]` connect to a cluster:");
         addTable(mixedIn(commands.getFirst(), SERVER_MIXIN));
         commands.forEach(this::addCommand);
@@ -67,8 +97,11 @@ final class CommandsPage {
         own.addAll(command.options());
         Set<String> shared =
                 Set.copyOf(
-                        Stream.of(COMMON_MIXIN, SERVER_MIXIN)
-                                .flatMap(mixin -> mixedIn(command, mixin).stream())
+                        Stream.of(
+                                        mixedIn(command, COMMON_MIXIN),
+                                        mixedIn(command, SERVER_MIXIN),
+                                        nodeOptions(command))
+                                .flatMap(List::stream)
                                 .map(CommandsPage::label)
                                 .toList());
         own.removeIf(argument -> argument.hidden() || shared.contains(label(argument)));
@@ -84,6 +117,9 @@ final class CommandsPage {
         }
         if (own.stream().anyMatch(argument -> argument.isOption() && !argument.required())) {
             synopsis.add("[options]");
+        }
+        if (!nodeOptions(command).isEmpty()) {
+            synopsis.add("[node options]");
         }
         if (command.mixins().containsKey(SERVER_MIXIN)) {
             synopsis.add("[connection options]");
@@ -132,6 +168,9 @@ final class CommandsPage {
 
     private static String label(ArgSpec argument) {
         if (argument instanceof OptionSpec option) {
+            if (option.longestName().equals("-D")) {
+                return "-D" + option.paramLabel();
+            }
             return String.join(", ", option.names())
                     + (option.arity().max() > 0 ? " " + option.paramLabel() : "");
         }

@@ -11,12 +11,14 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 
 /// The descriptions of all [Surface]s of a checkout, whose CLI is on the class path.
 final class Survey {
     private final Map<Surface, Description> descriptions = new EnumMap<>(Surface.class);
     private final CliCommands cli;
-    private final ServerCommands server;
+    private final SortedSet<String> serverNames = new TreeSet<>();
     private final SortedSet<String> cliNames = new TreeSet<>();
     private final SortedMap<String, String> defaults;
     private final Transcript transcript;
@@ -31,15 +33,22 @@ final class Survey {
         description(Surface.COMMANDS).addAll(cli.description());
 
         try (Programs programs = new Programs(checkout)) {
-            server = ServerCommands.load(programs);
-            description(Surface.COMMANDS).addAll(server.description());
+            if (cli.serverCommands().isEmpty()) {
+                ServerHelp help = ServerHelp.load(programs);
+                serverNames.addAll(help.names());
+                description(Surface.COMMANDS).addAll(help.description());
+            } else {
+                cli.serverCommands().forEach(each -> serverNames.add(CliCommands.words(each)));
+                // Both programs run it.
+                serverNames.add("user add");
+            }
 
             defaults = ConfigurationKeys.defaults(programs);
             Description keys = description(Surface.CONFIGURATION);
             keys.addAll(ConfigurationKeys.describeNode(defaults));
             keys.addAll(ConfigurationKeys.describeAdapters(checkout));
 
-            transcript = new Transcript(programs, cliNames, server.names());
+            transcript = new Transcript(programs, cliNames, serverNames);
             Scenario scenario = new Scenario(checkout, programs, transcript);
             scenario.run();
             description(Surface.COMMANDS).addAll(transcript.exitCodes());
@@ -63,10 +72,6 @@ final class Survey {
         return cli;
     }
 
-    ServerCommands server() {
-        return server;
-    }
-
     /// {@return the keys of a node with their defaults}
     SortedMap<String, String> defaults() {
         return defaults;
@@ -78,21 +83,26 @@ final class Survey {
 
     /// {@return the commands for which no step of the scenario has printed JSON}
     List<String> commandsWithoutOutput() {
-        return Stream.concat(cliNames.stream(), server.names().stream())
+        return Stream.concat(cliNames.stream(), serverNames.stream())
                 .filter(command -> !transcript.commandsWithOutput().contains(command))
                 .toList();
     }
 
-    /// {@return the options in the help of the server that no step of the scenario has used}
+    /// {@return the options of the server that no step of the scenario has used} Commands share an
+    /// option if it has the same help.
     List<String> untriedServerOptions() {
-        return server.pages().stream()
-                .flatMap(page -> {
-                    List<String> used =
-                            page.commands().stream()
-                                    .flatMap(command -> transcript.usedWords(command).stream())
-                                    .toList();
-                    return page.options().stream().filter(option -> !used.contains(option));
-                })
-                .toList();
+        SortedSet<String> all = new TreeSet<>();
+        SortedSet<String> tried = new TreeSet<>();
+        for (CommandSpec command : cli.serverCommands()) {
+            List<String> used = transcript.usedWords(CliCommands.words(command));
+            for (OptionSpec option : command.options()) {
+                String label = option.longestName() + ": " + String.join(" ", option.description());
+                all.add(label);
+                if (option.usageHelp() || used.contains(option.longestName())) {
+                    tried.add(label);
+                }
+            }
+        }
+        return all.stream().filter(option -> !tried.contains(option)).toList();
     }
 }

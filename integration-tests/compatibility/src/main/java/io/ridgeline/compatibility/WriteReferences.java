@@ -15,9 +15,7 @@ public final class WriteReferences {
             throws IOException, InterruptedException, ReflectiveOperationException {
         Checkout checkout = new Checkout(Path.of(arguments[0]));
         try (Programs programs = new Programs(checkout)) {
-            write(
-                    checkout.resolve(CommandsPage.PATH),
-                    CommandsPage.generate(CliCommands.load(), ServerCommands.load(programs)));
+            write(checkout.resolve(CommandsPage.PATH), CommandsPage.generate(CliCommands.load()));
             write(
                     checkout.resolve(ConfigurationPage.PATH),
                     new ConfigurationPage(checkout, ConfigurationKeys.defaults(programs))

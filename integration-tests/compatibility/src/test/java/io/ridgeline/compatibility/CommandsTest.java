@@ -77,10 +77,7 @@ class CommandsTest {
 
     @Test
     void theHelpOfTheServerGivesItsCommandsOptionsAndDefaults() {
-        assertThat(
-                        new ServerCommands(List.of(new ServerCommands.HelpPage(HELP)))
-                                .description()
-                                .lines())
+        assertThat(new ServerHelp(List.of(new ServerHelp.HelpPage(HELP))).description().lines())
                 .containsExactly(
                         "ridgeline config show --json : is an option of arity 0",
                         "ridgeline config show --port : defaults to 8080",

@@ -78,7 +78,7 @@ class ProgramsIT {
     void theReferenceOfCommandsIsCurrent() {
         assertThat(checkout.resolve(CommandsPage.PATH))
                 .as(REGENERATE, CommandsPage.PATH)
-                .hasContent(CommandsPage.generate(survey.cli(), survey.server()));
+                .hasContent(CommandsPage.generate(survey.cli()));
     }
 
     private static void requireNone(List<String> problems, String summary) {

@@ -2,6 +2,7 @@ package io.ridgeline.it.process;
 
 import io.ridgeline.cli.Ridgeline;
 import io.ridgeline.cli.output.Terminal;
+import io.ridgeline.cli.server.ServerCommand;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -25,19 +26,23 @@ public final class CommandTree {
     /// {@return the commands by their words, without groups and the commands of the server}
     public static SortedMap<String, CommandSpec> leaves() {
         SortedMap<String, CommandSpec> leaves = new TreeMap<>();
-        addLeaves(
-                Ridgeline.commandLine(
-                        terminal(
-                                OutputStream.nullOutputStream(),
-                                OutputStream.nullOutputStream(),
-                                Map.of())),
-                leaves);
+        addLeaves(root(), leaves);
         return leaves;
+    }
+
+    /// {@return the first words of the commands of both programs}
+    public static Set<String> firstWords() {
+        return root().getSubcommands().keySet();
+    }
+
+    private static CommandLine root() {
+        OutputStream nowhere = OutputStream.nullOutputStream();
+        return Ridgeline.commandLine(terminal(nowhere, nowhere, Map.of()));
     }
 
     private static void addLeaves(CommandLine command, Map<String, CommandSpec> leaves) {
         CommandSpec spec = command.getCommandSpec();
-        if (spec.subcommands().isEmpty() && spec.unmatchedArgsBindings().isEmpty()) {
+        if (spec.subcommands().isEmpty() && !(spec.userObject() instanceof ServerCommand)) {
             leaves.put(spec.qualifiedName().substring("ridgeline ".length()), spec);
         }
         command.getSubcommands().values().forEach(each -> addLeaves(each, leaves));

@@ -1,4 +1,4 @@
-/// The arguments and the errors that all commands of the server share.
+/// The settings and the errors that all commands of the server share.
 @NullMarked
 package io.ridgeline.server.command;
 

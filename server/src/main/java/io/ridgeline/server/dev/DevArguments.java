@@ -1,13 +1,15 @@
 package io.ridgeline.server.dev;
 
 import io.quarkus.runtime.ImageMode;
-import io.ridgeline.server.command.Arguments;
+import io.ridgeline.cli.server.DevSyntax;
+import io.ridgeline.server.command.Settings;
 import io.ridgeline.server.command.UsageException;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// The checked arguments of `ridgeline dev`.
 ///
@@ -32,16 +34,16 @@ record DevArguments(
     }
 
     /// @throws UsageException if a value is not valid
-    static DevArguments of(Arguments arguments) {
+    static DevArguments of(DevSyntax line, boolean json) {
         SortedMap<String, String> settings =
                 ImageMode.current().isNativeImage() ? properties() : new TreeMap<>();
-        settings.putAll(arguments.properties());
+        settings.putAll(Settings.properties(line.settings));
         return new DevArguments(
-                Path.of(arguments.value("--data").orElse("cluster")),
-                number("--nodes", arguments, 1, NODES_MAX),
-                number("--base-port", arguments, 0, 65_000),
-                arguments.json(),
-                arguments.has("--tls"),
+                line.data == null ? Path.of("cluster") : line.data.toPath(),
+                number("--nodes", line.nodes, 1, NODES_MAX),
+                number("--base-port", line.basePort, 0, 65_000),
+                json,
+                line.tls,
                 settings);
     }
 
@@ -58,8 +60,7 @@ record DevArguments(
         return found;
     }
 
-    private static OptionalInt number(String name, Arguments arguments, int min, int max) {
-        String value = arguments.value(name).orElse(null);
+    private static OptionalInt number(String name, @Nullable String value, int min, int max) {
         if (value == null) {
             return OptionalInt.empty();
         }

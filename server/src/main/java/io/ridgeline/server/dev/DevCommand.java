@@ -1,8 +1,7 @@
 package io.ridgeline.server.dev;
 
 import io.quarkus.runtime.ImageMode;
-import io.ridgeline.admin.syntax.ServerCommand;
-import io.ridgeline.server.command.Arguments;
+import io.ridgeline.cli.server.DevSyntax;
 import io.ridgeline.server.command.CommandError;
 import io.ridgeline.spi.config.ConfigurationException;
 import java.io.IOException;
@@ -13,6 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 
 /// The command `ridgeline dev`: runs a cluster of node processes on this machine. Each node has its
 /// own identity, data and log, as it would on its own host.
@@ -40,14 +40,22 @@ public final class DevCommand {
         this.folder = arguments.data().toAbsolutePath().normalize();
     }
 
-    /// {@return the exit code of `dev` or `dev restart`}
-    public static int run(Arguments arguments) {
+    /// {@return the exit code of `dev`}
+    public static int run(DevSyntax line) {
+        return run(DevArguments.of(line, line.common.json), null);
+    }
+
+    /// {@return the exit code of `dev restart`}
+    public static int run(DevSyntax.Restart line) {
+        return run(DevArguments.of(line.dev, line.common.json), line.node);
+    }
+
+    /// @param restarted the node to restart, empty for all that have died; null to run the cluster
+    private static int run(DevArguments arguments, @Nullable String restarted) {
         boolean json = arguments.json();
         try {
-            DevCommand command = new DevCommand(DevArguments.of(arguments));
-            return arguments.command() == ServerCommand.DEV_RESTART
-                    ? command.restart(arguments.parameter())
-                    : command.run();
+            DevCommand command = new DevCommand(arguments);
+            return restarted == null ? command.run() : command.restart(restarted);
         } catch (ConfigurationException e) {
             new CommandError("INVALID_CONFIGURATION", String.valueOf(e.getMessage())).print(json);
         } catch (IllegalStateException e) {

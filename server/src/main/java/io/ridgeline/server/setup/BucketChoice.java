@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// @param buckets null for a single node that chooses by its own processors
 /// @param isDefault whether the operator has left the choice to the nodes
 record BucketChoice(@Nullable Integer buckets, boolean isDefault) {
-    static final String CORES = "--cores";
+    private static final String CORES = "--cores";
 
     private static final String KEY = "ridgeline.buckets";
 

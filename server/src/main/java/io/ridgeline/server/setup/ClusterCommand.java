@@ -1,14 +1,16 @@
 package io.ridgeline.server.setup;
 
-import static io.ridgeline.server.setup.BucketChoice.CORES;
-
 import io.ridgeline.admin.json.JsonFields;
-import io.ridgeline.server.command.Arguments;
+import io.ridgeline.cli.server.ClusterSyntax;
+import io.ridgeline.cli.server.ClusterSyntax.FolderCommand;
+import io.ridgeline.cli.server.ClusterSyntax.NewNodesCommand;
 import io.ridgeline.server.command.CommandError;
+import io.ridgeline.server.command.Settings;
 import io.ridgeline.server.command.UsageException;
 import io.ridgeline.server.setup.ClusterFolder.AuthorityFiles;
 import io.ridgeline.server.setup.ClusterFolder.Written;
 import io.ridgeline.server.setup.Host.Port;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -23,24 +25,20 @@ import org.jspecify.annotations.Nullable;
 
 /// The commands `cluster init`, `cluster add` and `cluster renew`.
 public final class ClusterCommand {
-    private static final String NODES = "--nodes";
-    private static final String CA_CERT = "--ca-cert";
-    private static final String CA_KEY = "--ca-key";
+    private final FolderCommand line;
 
-    private final Arguments arguments;
-
-    private ClusterCommand(Arguments arguments) {
-        this.arguments = arguments;
+    private ClusterCommand(FolderCommand line) {
+        this.line = line;
     }
 
     /// {@return the exit code of a command}
-    public static int run(Arguments arguments) {
+    public static int run(FolderCommand line) {
         try {
-            new ClusterCommand(arguments).execute();
+            new ClusterCommand(line).execute();
             return 0;
         } catch (GeneralSecurityException e) {
             new CommandError("INVALID_CONFIGURATION", "cannot use the authority: " + e.getMessage())
-                    .print(arguments.json());
+                    .print(line.common.json);
             return 1;
         } catch (IOException e) {
             throw new UncheckedIOException("cannot use a file", e);
@@ -48,14 +46,20 @@ public final class ClusterCommand {
     }
 
     private void execute() throws IOException, GeneralSecurityException {
-        Path path = Path.of(arguments.parameter());
+        Path path = line.folder.toPath();
         ClusterFolder folder = new ClusterFolder(path);
-        AuthorityFiles own = new AuthorityFiles(path(CA_CERT), path(CA_KEY));
-        switch (arguments.command()) {
-            case CLUSTER_INIT -> {
-                SortedMap<String, String> shared = arguments.properties();
-                arguments.value(CORES).ifPresent(cores -> BucketChoice.addForCores(cores, shared));
-                List<Written> written = folder.init(hosts(), shared, own);
+        Path key = path(line.caKey);
+        switch (line) {
+            case ClusterSyntax.Init init -> {
+                SortedMap<String, String> shared = Settings.properties(init.settings);
+                if (init.cores != null) {
+                    BucketChoice.addForCores(init.cores, shared);
+                }
+                List<Written> written =
+                        folder.init(
+                                hosts(init),
+                                shared,
+                                new AuthorityFiles(path(init.caCertificate), key));
                 BucketChoice choice = folder.buckets();
                 print(
                         path,
@@ -79,16 +83,15 @@ public final class ClusterCommand {
                                         written.getFirst().host().endpoint(Port.MANAGEMENT),
                                         path));
             }
-            case CLUSTER_ADD -> {
-                refuse(CORES, CA_CERT, "-D");
-                List<Host> hosts = hosts();
+            case ClusterSyntax.Add add -> {
+                List<Host> hosts = hosts(add);
                 if (hosts.size() > 1) {
                     throw new UsageException("add one node at a time");
                 }
                 Host host = hosts.getFirst();
                 print(
                         path,
-                        List.of(folder.add(host, own)),
+                        List.of(folder.add(host, new AuthorityFiles(null, key))),
                         Map.of(),
                         """
                         Copy the folder to its host, and run 'ridgeline start' in it. Then give the node its share:
@@ -96,39 +99,27 @@ public final class ClusterCommand {
                         """
                                 .formatted(host.node()));
             }
-            case CLUSTER_RENEW -> {
-                refuse(NODES, CORES, CA_CERT, "-D");
+            case ClusterSyntax.Renew _ -> {
                 print(
                         path,
-                        folder.renew(own),
+                        folder.renew(new AuthorityFiles(null, key)),
                         Map.of(),
                         "Copy "
                                 + NodeSettings.CERTIFICATE
                                 + " of each folder to its host. The nodes use it within a minute, without a restart.");
             }
-            default ->
-                    throw new IllegalArgumentException(
-                            "not a command for clusters: " + arguments.command());
         }
     }
 
-    private List<Host> hosts() {
-        if (!arguments.has(NODES)) {
-            throw new UsageException(NODES + " is missing");
+    private static List<Host> hosts(NewNodesCommand line) {
+        if (line.nodes.isEmpty()) {
+            throw new UsageException("--nodes is missing");
         }
-        return Host.parseAll(String.join(",", arguments.values(NODES)));
+        return Host.parseAll(String.join(",", line.nodes));
     }
 
-    private @Nullable Path path(String option) {
-        return arguments.value(option).map(Path::of).orElse(null);
-    }
-
-    private void refuse(String... options) {
-        for (String option : options) {
-            if (arguments.has(option)) {
-                throw new UsageException(option + " does not apply to this command");
-            }
-        }
+    private static @Nullable Path path(@Nullable File file) {
+        return file == null ? null : file.toPath();
     }
 
     /// {@return a path as one word for a shell}
@@ -142,7 +133,7 @@ public final class ClusterCommand {
         for (Written each : nodes) {
             Host host = each.host();
             System.out.println(
-                    arguments.json()
+                    line.common.json
                             ? new JsonFields()
                                     .put("node", host.node())
                                     .put("folder", folder.resolve(host.node()).toString())
@@ -156,7 +147,7 @@ public final class ClusterCommand {
                                             host.address(),
                                             LocalDate.ofInstant(each.expiry(), ZoneOffset.UTC)));
         }
-        if (!arguments.json()) {
+        if (!line.common.json) {
             System.out.println();
             System.out.println(nextSteps);
         }

@@ -3,7 +3,9 @@ package io.ridgeline.server.dev;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ridgeline.server.command.Arguments;
+import io.ridgeline.cli.server.DevSyntax;
+import io.ridgeline.cli.server.ServerCommand;
+import io.ridgeline.cli.server.ServerTree;
 import io.ridgeline.server.command.UsageException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -18,7 +20,12 @@ import picocli.CommandLine.UnmatchedArgumentException;
 @NullMarked
 class DevArgumentsTest {
     private static DevArguments parse(String arguments) {
-        return DevArguments.of(Arguments.parse(("dev " + arguments).split(" ")));
+        DevSyntax line = (DevSyntax) command("dev " + arguments);
+        return DevArguments.of(line, line.common.json);
+    }
+
+    private static ServerCommand command(String line) {
+        return ServerTree.parse(line.split(" ")).orElseThrow();
     }
 
     @Test
@@ -42,9 +49,8 @@ class DevArgumentsTest {
 
     @Test
     void restartTakesTheNameOfANode() {
-        assertThat(Arguments.parse("dev", "restart", "n2", "--data", "d").parameter())
-                .isEqualTo("n2");
-        assertThat(Arguments.parse("dev", "restart").parameter()).isEmpty();
+        assertThat(((DevSyntax.Restart) command("dev restart n2 --data d")).node).isEqualTo("n2");
+        assertThat(((DevSyntax.Restart) command("dev restart")).node).isEmpty();
     }
 
     @ParameterizedTest

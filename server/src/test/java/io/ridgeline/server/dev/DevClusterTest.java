@@ -3,7 +3,8 @@ package io.ridgeline.server.dev;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ridgeline.server.command.Arguments;
+import io.ridgeline.cli.server.DevSyntax;
+import io.ridgeline.cli.server.ServerTree;
 import io.ridgeline.spi.config.ConfigurationException;
 import java.io.IOException;
 import java.io.Reader;
@@ -81,7 +82,8 @@ class DevClusterTest {
         String[] all =
                 Stream.concat(Stream.of("dev", "--data", folder.toString()), Stream.of(arguments))
                         .toArray(String[]::new);
-        return new DevCluster(DevArguments.of(Arguments.parse(all)), folder).prepare();
+        DevSyntax line = (DevSyntax) ServerTree.parse(all).orElseThrow();
+        return new DevCluster(DevArguments.of(line, false), folder).prepare();
     }
 
     private static String members(DevNode node) {

@@ -4,7 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ridgeline.server.command.Arguments;
+import io.ridgeline.cli.server.ClusterSyntax.FolderCommand;
+import io.ridgeline.cli.server.ServerCommand;
+import io.ridgeline.cli.server.ServerTree;
 import io.ridgeline.server.command.UsageException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -17,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine.UnmatchedArgumentException;
 
 /// The buckets that `cluster init` chooses, and its report of them.
 class ClusterCommandTest {
@@ -32,7 +35,8 @@ class ClusterCommandTest {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         System.setOut(new PrintStream(out, true, UTF_8));
         try {
-            assertThat(ClusterCommand.run(Arguments.parse(words.toArray(String[]::new)))).isZero();
+            ServerCommand line = ServerTree.parse(words.toArray(String[]::new)).orElseThrow();
+            assertThat(ClusterCommand.run((FolderCommand) line)).isZero();
         } finally {
             System.setOut(original);
         }
@@ -85,9 +89,11 @@ class ClusterCommandTest {
         String third = "--nodes n3=db3.example.org";
 
         assertThatThrownBy(() -> run("add", "cluster", third + " --cores 16"))
-                .hasMessageContaining("--cores does not apply");
+                .isInstanceOf(UnmatchedArgumentException.class)
+                .hasMessageContaining("--cores");
         assertThatThrownBy(() -> run("renew", "cluster", "--cores 16"))
-                .hasMessageContaining("--cores does not apply");
+                .isInstanceOf(UnmatchedArgumentException.class)
+                .hasMessageContaining("--cores");
         run("add", "cluster", third);
         for (String node : List.of("n1", "n2", "n3")) {
             assertThat(configuration("cluster/" + node)).contains("ridgeline.buckets=4");

@@ -9,11 +9,11 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Describes the commands of the server program from their help. The [Scenario] proves that each
-/// command and option of the help works.
+/// Describes the commands of the server of release 0.5.0 from their help, since its tree of
+/// commands has only their first words. Only needed to record that release.
 ///
 /// @param pages the main help, and the help of each command that it refers to
-record ServerCommands(List<HelpPage> pages) {
+record ServerHelp(List<HelpPage> pages) {
     private static final Pattern REFERENCE = Pattern.compile("see (\\w+) --help");
     private static final Pattern COMMAND =
             Pattern.compile("(?m)^(?:usage:)? +ridgeline ([a-z]+(?: [a-z]+)*)(.*)$");
@@ -39,13 +39,13 @@ record ServerCommands(List<HelpPage> pages) {
         }
     }
 
-    static ServerCommands load(Programs programs) throws IOException, InterruptedException {
+    static ServerHelp load(Programs programs) throws IOException, InterruptedException {
         String main = programs.server(List.of("--help")).out();
         List<HelpPage> pages = new ArrayList<>(List.of(new HelpPage(main)));
         for (MatchResult reference : REFERENCE.matcher(main).results().toList()) {
             pages.add(new HelpPage(programs.server(List.of(reference.group(1), "--help")).out()));
         }
-        return new ServerCommands(pages);
+        return new ServerHelp(pages);
     }
 
     SortedSet<String> names() {
