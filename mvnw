@@ -4,10 +4,9 @@ set -euo pipefail
 
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 
-# A release has only the script "ridgeline", so the search is there.
 jdk=$(
-  # shellcheck source=/dev/null
-  source "$here/ridgeline"
+  # shellcheck source=cli/script/java.sh
+  source "$here/cli/script/java.sh"
   if search_java javac; then echo "${java%/bin/java}"; fi
 )
 if [ -z "$jdk" ]; then

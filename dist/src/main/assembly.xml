@@ -42,6 +42,15 @@
   </files>
   <fileSets>
     <fileSet>
+      <directory>../cli/script</directory>
+      <outputDirectory>lib/script</outputDirectory>
+      <excludes>
+        <exclude>build.sh</exclude>
+      </excludes>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+    <fileSet>
       <directory>src/main/release</directory>
       <outputDirectory>/</outputDirectory>
       <fileMode>0644</fileMode>

@@ -52,6 +52,7 @@ class CachesIT {
             Files.copy(
                     TestEnvironment.root().resolve(file), copy, StandardCopyOption.COPY_ATTRIBUTES);
         }
+        TestEnvironment.copyScriptParts(home.resolve("cli/script"));
         for (String jar : List.of("server/target/ridgeline-server", "cli/target/ridgeline-cli")) {
             Path link = home.resolve(jar + ".jar");
             Files.createDirectories(link.getParent());

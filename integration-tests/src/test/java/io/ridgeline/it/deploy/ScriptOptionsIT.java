@@ -3,18 +3,22 @@ package io.ridgeline.it.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.ridgeline.cli.server.ServerTree;
 import io.ridgeline.it.process.Command;
+import io.ridgeline.it.process.CommandTree;
 import io.ridgeline.it.process.Outcome;
 import io.ridgeline.it.process.TestEnvironment;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine;
 
 /// `ridgeline` works on other machines and in other environments than those of its build.
 @Tag("ci")
@@ -36,6 +40,44 @@ class ScriptOptionsIT {
             succeeded(
                     Command.of(folder, SCRIPT, words.get(0), words.get(1)).with(variable, options));
         }
+    }
+
+    @Test
+    void theServerGetsItsCommandsOfTheTreeAndNoOthers() throws IOException {
+        List<String> ofServer = new ArrayList<>();
+        for (String command : CommandTree.firstWords()) {
+            if (program(Command.of(folder, SCRIPT, command)).equals("server")) {
+                ofServer.add(command);
+            }
+        }
+
+        assertThat(ofServer)
+                .containsExactlyInAnyOrderElementsOf(
+                        ServerTree.COMMANDS.stream()
+                                .map(type -> type.getAnnotation(CommandLine.Command.class).name())
+                                .toList());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "user add ann, '', server",
+        "user add ann, db1:8080, cli",
+        "user add ann --config=f, db1:8080, server",
+        "user add ann -Da=b, db1:8080, server",
+        "user add ann --server db1:8080, '', cli",
+        "user add --help, '', cli",
+        "user list, '', cli"
+    })
+    void aUserIsAddedToAFileUnlessAClusterIsMeant(String line, String servers, String program)
+            throws IOException {
+        Command command = Command.ridgeline(folder, line.split(" ", -1));
+
+        assertThat(program(command.with("RIDGELINE_SERVER", servers))).isEqualTo(program);
+    }
+
+    private String program(Command command) throws IOException {
+        List<String> options = options(command);
+        return options.get(options.indexOf("-jar") + 1).replaceAll(".*/ridgeline-|\\.jar", "");
     }
 
     @Test

@@ -44,6 +44,7 @@ class StaleBuildIT {
         write(SERVER_JAR, PAST);
         write("cli/target/ridgeline-cli.jar", PAST);
         copyScript("ridgeline");
+        TestEnvironment.copyScriptParts(home.resolve("cli/script"));
         Files.writeString(write("jdk/release", PAST), "JAVA_VERSION=\"25\"\n");
         Path java = Files.writeString(write("jdk/bin/java", PAST), "#!/bin/sh\necho ran\n");
         assertThat(java.toFile().setExecutable(true)).isTrue();
@@ -108,6 +109,7 @@ class StaleBuildIT {
         write("lib/ridgeline-server.jar", PAST);
         write("api/src/main/proto/store.proto", FUTURE);
         copyScript("bin/ridgeline");
+        TestEnvironment.copyScriptParts(home.resolve("lib/script"));
 
         assertThat(warnings("bin/ridgeline", "start")).isEmpty();
     }

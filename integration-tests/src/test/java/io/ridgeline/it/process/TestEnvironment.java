@@ -31,6 +31,16 @@ public final class TestEnvironment {
         return existing(root().resolve("ridgeline"));
     }
 
+    /// Copies the files that the start script sources and passes to Java into a folder.
+    public static void copyScriptParts(Path folder) throws IOException {
+        Files.createDirectories(folder);
+        try (Stream<Path> parts = Files.list(root().resolve("cli/script"))) {
+            for (Path part : parts.toList()) {
+                Files.copy(part, folder.resolve(part.getFileName()));
+            }
+        }
+    }
+
     /// {@return the archive of the release that this build has created}
     public static Path release() {
         String version = System.getProperty("ridgeline.version");
