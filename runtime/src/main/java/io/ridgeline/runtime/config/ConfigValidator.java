@@ -1,6 +1,7 @@
 package io.ridgeline.runtime.config;
 
 import io.quarkus.runtime.configuration.MemorySize;
+import io.ridgeline.engine.settings.Timings;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.config.ConfigurationException;
 import java.time.Duration;
@@ -119,10 +120,8 @@ final class ConfigValidator {
         duration("timings.write-timeout-max", timings.writeTimeoutMax());
         duration("timings.read-timeout", timings.readTimeout());
         duration("timings.request-timeout", timings.requestTimeout());
-        duration("timings.heartbeat", timings.heartbeat());
         duration("timings.detector", timings.detector());
         duration("timings.lost-connection", timings.lostConnection());
-        duration("timings.takeover-step", timings.takeoverStep());
         duration("timings.takeover", timings.takeover());
         duration("timings.transfer", timings.transfer());
         duration("timings.sync-late", timings.syncLate());
@@ -136,18 +135,22 @@ final class ConfigValidator {
                 "write-timeout-max",
                 timings.writeTimeoutMax());
         // A node must not be taken for down because three heartbeats were late or lost.
-        require(
-                timings.heartbeat().multipliedBy(HEARTBEATS_MIN).compareTo(timings.detector()) <= 0,
+        requireAtLeast(
                 "timings.detector",
-                timings.detector().toString(),
-                "at least "
-                        + HEARTBEATS_MIN
-                        + " times ridgeline.timings.heartbeat, "
-                        + timings.heartbeat());
+                timings.detector(),
+                HEARTBEATS_MIN * Timings.DEFAULT.heartbeatNanos());
         requireTimingAtMost(
                 "lost-connection", timings.lostConnection(), "detector", timings.detector());
-        requireTimingAtMost(
-                "takeover-step", timings.takeoverStep(), "takeover", timings.takeover());
+        requireAtLeast("timings.takeover", timings.takeover(), Timings.DEFAULT.stepNanos());
+    }
+
+    private static void requireAtLeast(String key, Duration value, long minNanos) {
+        Duration min = Duration.ofNanos(minNanos);
+        require(
+                value.compareTo(min) >= 0,
+                key,
+                value.toString(),
+                "at least " + min.toMillis() + "ms");
     }
 
     private static void check(
@@ -174,7 +177,6 @@ final class ConfigValidator {
                 "at most a tenth of ridgeline.timings.read-timeout, " + timings.readTimeout());
         RidgelineConfig.CircuitBreaker circuit = config.circuit();
         number("fault-tolerance.circuit.requests", circuit.requests(), 1, 10_000);
-        number("fault-tolerance.circuit.probes", circuit.probes(), 1, 1_000);
         millis("fault-tolerance.circuit.delay", circuit.delay());
         require(
                 circuit.failureRatio() > 0 && circuit.failureRatio() <= 1,

@@ -206,10 +206,6 @@ public interface RidgelineConfig {
         @WithDefault("1s")
         Duration interval();
 
-        /// Whether the latency of appends is measured.
-        @WithDefault("true")
-        boolean latencies();
-
         /// A subscriber or a consumer group is stalled if events have been waiting for this time,
         /// and it has taken none. A member of a group is reported if one batch takes longer.
         @WithDefault("60s")
@@ -424,12 +420,8 @@ public interface RidgelineConfig {
         @WithDefault("30s")
         Duration requestTimeout();
 
-        /// The interval between heartbeats to another node.
-        @WithDefault("100ms")
-        Duration heartbeat();
-
-        /// The time without a heartbeat after which a node is considered down; at least four times
-        /// the heartbeat interval. A longer time tolerates longer pauses of machines and networks,
+        /// The time without a heartbeat after which a node is considered down; at least 400 ms, which is four heartbeats.
+        /// A longer time tolerates longer pauses of machines and networks,
         /// but delays takeovers.
         @WithDefault("1500ms")
         Duration detector();
@@ -439,13 +431,7 @@ public interface RidgelineConfig {
         @WithDefault("300ms")
         Duration lostConnection();
 
-        /// The time between the takeover attempts of two replicas. It should be longer than a
-        /// takeover usually takes.
-        @WithDefault("400ms")
-        Duration takeoverStep();
-
-        /// The time after which a takeover without progress is abandoned; longer than the takeover
-        /// step.
+        /// The time after which a takeover without progress is abandoned; at least 400 ms.
         @WithDefault("3s")
         Duration takeover();
 
@@ -550,11 +536,6 @@ public interface RidgelineConfig {
         /// ms.
         @WithDefault("1s")
         Duration delay();
-
-        /// The number of test requests that must be answered to close the circuit breaker, 1 to
-        /// 1000. One that is not answered opens it again.
-        @WithDefault("1")
-        int probes();
     }
 
     /// Reads and subscriptions.

@@ -44,7 +44,6 @@ public final class NodeMetrics implements ShardLoopListener {
     private final EngineEventLogger events;
     private final MeterRegistry registry;
     private final Tracer tracer;
-    private final boolean measuresLatencies;
     private final Takeovers takeovers;
     private final LatencyHistogram syncs;
     private final LatencyHistogram appendLatency;
@@ -56,17 +55,11 @@ public final class NodeMetrics implements ShardLoopListener {
     private final DistributionSummary turnBytes;
 
     /// @param registry the registry for all meters
-    /// @param measuresLatencies whether the latency of appends is recorded
     public NodeMetrics(
-            MeterRegistry registry,
-            Tracer tracer,
-            boolean measuresLatencies,
-            WallClock clock,
-            NodeThreads threads) {
+            MeterRegistry registry, Tracer tracer, WallClock clock, NodeThreads threads) {
         events = new EngineEventLogger(LOG_DELAY, threads.lastingTimer("event-log"), LOG::log);
         this.registry = registry;
         this.tracer = tracer;
-        this.measuresLatencies = measuresLatencies;
         takeovers = new Takeovers(registry, clock);
         syncs =
                 new LatencyHistogram(
@@ -263,11 +256,9 @@ public final class NodeMetrics implements ShardLoopListener {
     @Override
     public void onAnswered(ShardLoop loop, int appends, PhaseTimes times) {
         answered.increment(appends);
-        if (measuresLatencies) {
-            appendLatency.record(times.totalNanos());
-            times.forEach((phase, startedAt, endedAt) ->
-                    Objects.requireNonNull(phases.get(phase)).record(endedAt - startedAt));
-        }
+        appendLatency.record(times.totalNanos());
+        times.forEach((phase, startedAt, endedAt) ->
+                Objects.requireNonNull(phases.get(phase)).record(endedAt - startedAt));
     }
 
     @Override

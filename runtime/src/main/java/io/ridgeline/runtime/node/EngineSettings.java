@@ -66,10 +66,10 @@ final class EngineSettings {
             RidgelineConfig.Timings timings, Duration readIndex, Optional<Duration> finishUpgrade) {
         Timings base = Timings.DEFAULT;
         return new Timings(
-                timings.heartbeat().toNanos(),
+                base.heartbeatNanos(),
                 timings.detector().toNanos(),
                 timings.lostConnection().toNanos(),
-                timings.takeoverStep().toNanos(),
+                base.stepNanos(),
                 timings.takeover().toNanos(),
                 base.resendNanos(),
                 base.resendMaxNanos(),

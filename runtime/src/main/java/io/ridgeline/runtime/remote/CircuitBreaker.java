@@ -18,6 +18,9 @@ import java.util.function.Supplier;
 /// through, whose outcomes decide whether it closes. Any response counts as an answer, even a
 /// refusal.
 final class CircuitBreaker {
+    /// The number of test requests that must be answered to close the circuit.
+    private static final int PROBES = 1;
+
     /// Another node may take over the partition while the circuit breaker is open. Clients should
     /// therefore try again sooner than after the whole delay.
     private static final long RETRY_AFTER_MILLIS_MAX = 200;
@@ -41,7 +44,7 @@ final class CircuitBreaker {
                         .requestVolumeThreshold(settings.circuit().requests())
                         .failureRatio(settings.circuit().failureRatio())
                         .delay(settings.circuit().delay().toMillis(), ChronoUnit.MILLIS)
-                        .successThreshold(settings.circuit().probes())
+                        .successThreshold(PROBES)
                         .onStateChange(this::onStateChange)
                         .done()
                         .build();

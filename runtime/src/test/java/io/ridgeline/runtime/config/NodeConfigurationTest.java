@@ -341,7 +341,8 @@ class NodeConfigurationTest {
             "ridgeline.fault-tolerance.circuit.failure-ratio,1.1",
             "ridgeline.fault-tolerance.circuit.failure-ratio,half",
             "ridgeline.fault-tolerance.circuit.delay,0s",
-            "ridgeline.fault-tolerance.circuit.probes,0",
+            "ridgeline.timings.detector,399ms",
+            "ridgeline.timings.takeover,399ms",
             "ridgeline.limits.event-bytes,big",
             "ridgeline.limits.event-bytes,0",
             "ridgeline.log.level,LOUD"

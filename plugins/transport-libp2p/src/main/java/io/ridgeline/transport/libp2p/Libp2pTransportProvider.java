@@ -31,7 +31,10 @@ import java.util.Optional;
 public final class Libp2pTransportProvider implements TransportProvider {
     private static final String FOLDER = "transport-libp2p";
     private static final String IDENTITY_FILE = "identity.key";
-    private static final long QUEUE_BYTES_MIN = 64 * 1024;
+    private static final long QUEUE_BYTES_MAX = 16 << 20;
+    private static final Duration RECONNECT_DELAY_MIN = Duration.ofMillis(100);
+    private static final Duration RECONNECT_DELAY_MAX = Duration.ofSeconds(3);
+    private static final Duration KEEP_ALIVE_INTERVAL = Duration.ofSeconds(10);
 
     @Override
     public String id() {
@@ -57,50 +60,16 @@ public final class Libp2pTransportProvider implements TransportProvider {
                                 + " the first start. Default: transport-libp2p/identity.key in the data"
                                 + " folder."),
                 new ConfigKey(
-                        "queue-size",
-                        "16M",
-                        "Limit for messages that wait to be sent, per peer and lane; further"
-                                + " messages are dropped."),
-                new ConfigKey("connect-timeout", "5s", "Time limit for a TCP connection."),
-                new ConfigKey(
                         "handshake-timeout",
                         "10s",
-                        "Time limit from a TCP connection until messages can be exchanged."),
-                new ConfigKey(
-                        "keep-alive-interval", "10s", "Time between two pings on a connection."),
-                new ConfigKey(
-                        "keep-alive-timeout",
-                        "10s",
-                        "Time limit for the answer to a ping, after which the connection is"
-                                + " closed."),
-                new ConfigKey(
-                        "reconnect-delay-min",
-                        "100ms",
-                        "Delay before the first attempt to reconnect to a peer; doubles each time,"
-                                + " with jitter."),
-                new ConfigKey(
-                        "reconnect-delay-max",
-                        "3s",
-                        "Longest delay between two attempts to reconnect."),
-                new ConfigKey(
-                        "connections-max",
-                        "256",
-                        "Limit for concurrent inbound connections, 4 to 65536."),
-                new ConfigKey(
-                        "threads",
-                        "0",
-                        "Number of event loop threads, 1 to 64; 0: half of the processors, at most"
-                                + " 4."));
+                        "Time limit from a TCP connection until messages can be exchanged."));
     }
 
     @Override
     public Transport create(ProviderContext context, Topology topology) {
         ProviderConfig config = context.config();
         TransportOptions options =
-                new TransportOptions(
-                        queueBytes(config),
-                        config.duration("reconnect-delay-min"),
-                        config.duration("reconnect-delay-max"));
+                new TransportOptions(QUEUE_BYTES_MAX, RECONNECT_DELAY_MIN, RECONNECT_DELAY_MAX);
         return new Libp2pTransport(identityKey(context), hostOptions(config), options, topology);
     }
 
@@ -139,14 +108,6 @@ public final class Libp2pTransportProvider implements TransportProvider {
         }
     }
 
-    private static long queueBytes(ProviderConfig config) {
-        long bytes = config.memorySize("queue-size");
-        if (bytes < QUEUE_BYTES_MIN) {
-            throw invalid("queue-size", config, "at least 64K");
-        }
-        return bytes;
-    }
-
     private static IdentityFile identityFile(ProviderContext context) {
         String configured = context.config().text("identity-file");
         return new IdentityFile(
@@ -170,20 +131,18 @@ public final class Libp2pTransportProvider implements TransportProvider {
 
     private static HostOptions hostOptions(ProviderConfig config) {
         HostOptions defaults = HostOptions.of(listen(config));
-        int threads = (int) config.number("threads", 0, 64);
-        int connections = (int) config.number("connections-max", 4, 65_536);
         Duration handshake = config.duration("handshake-timeout");
         return new HostOptions(
                 defaults.listen(),
-                threads == 0 ? defaults.loopThreads() : threads,
-                config.duration("connect-timeout"),
+                defaults.loopThreads(),
+                defaults.connectTimeout(),
                 handshake,
                 handshake.dividedBy(2),
-                config.duration("keep-alive-interval"),
-                config.duration("keep-alive-timeout"),
-                connections,
-                Math.max(4, connections / 4),
-                Math.max(4, connections / 8),
+                KEEP_ALIVE_INTERVAL,
+                defaults.keepAliveTimeout(),
+                defaults.connectionsMax(),
+                defaults.halfOpenMax(),
+                defaults.halfOpenPerAddressMax(),
                 defaults.streamsMax(),
                 YamuxLimits.DEFAULT);
     }

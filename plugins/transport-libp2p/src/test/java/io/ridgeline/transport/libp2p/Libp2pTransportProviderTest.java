@@ -149,12 +149,8 @@ class Libp2pTransportProviderTest {
         "listen,localhost:port",
         "listen,no-such-host.invalid:1",
         "listen,127.0.0.1:65536",
-        "queue-size,1K",
-        "queue-size,much",
-        "connect-timeout,0.5",
-        "handshake-timeout,soon",
-        "connections-max,0",
-        "threads,-1"
+        "handshake-timeout,0.5",
+        "handshake-timeout,soon"
     })
     void invalidConfigurationValuesAreRefused(String key, String value) {
         assertThatThrownBy(() ->

@@ -69,11 +69,7 @@ public final class NodeAssembly {
         RidgelineConfig config = configuration.values();
         metrics =
                 new NodeMetrics(
-                        environment.metrics(),
-                        environment.tracer(),
-                        config.monitoring().latencies(),
-                        environment.clock(),
-                        threads);
+                        environment.metrics(), environment.tracer(), environment.clock(), threads);
         access = AccessControl.of(config);
         metrics.register(access);
         node =
