@@ -7,7 +7,7 @@ public final class SpiVersion {
     public static final int MAJOR = 2;
 
     /// Rises when something was added that existing providers do not need.
-    public static final int MINOR = 3;
+    public static final int MINOR = 4;
 
     private SpiVersion() {}
 }

@@ -6,14 +6,26 @@ import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.ServiceLoader;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
 
 /// Generates the reference of all configuration keys. The descriptions are the Javadoc of
 /// `RidgelineConfig`, and those that the bundled plugins declare.
 final class ConfigurationPage {
     static final String PATH = "docs/reference/configuration.md";
 
+    private static final String EXPERTS_HEADING = "\n## Experts' settings\n";
+    private static final String EXPERTS_INTRODUCTION =
+            """
+
+            These keys are for tuning and for tests. **Any release can change or remove them**, so leave them unset unless a measurement
+            shows that you need one, and check them before each upgrade.
+            """;
+    private static final String TABLE_HEAD = "\n| key | default | meaning |\n| --- | --- | --- |\n";
+    private static final Pattern KEY_IN_ROW = Pattern.compile("(?m)^\\| `(.*?)`");
     private static final int DESCRIPTION_WORDS_MIN = 3;
     private static final String RUNTIME = "io.ridgeline.runtime.";
     private static final String MAPPING =
@@ -28,6 +40,8 @@ final class ConfigurationPage {
             1. the file `conf/ridgeline.properties`, or that of `--config FILE`
             2. environment variables: the key in capitals, with `_` in place of `.` and `-`, as in `RIDGELINE_MANAGEMENT_PORT`
             3. the [command line](commands.md#server-commands): `-Dkey=value`, and options such as `--port`
+
+            The keys for tuning are at the end, as [experts' settings](#experts-settings).
 
             An unknown key or an invalid value stops the start, with a suggestion. Write durations as `250ms`, `2s`, `5m`, `1h30m` or `7d`,
             sizes as `64K`, `16Mi`, `16MB` or `1.5G` (all powers of 1024), and switches as `true` or `false`.
@@ -54,14 +68,19 @@ final class ConfigurationPage {
     private final SortedMap<String, String> defaults;
     private final SortedMap<String, String> descriptions = new TreeMap<>();
     private final SortedMap<String, String> pluginPrefixes = new TreeMap<>();
+    private final Set<String> experts = new TreeSet<>();
 
     /// @param defaults the keys that a node lists, with their defaults
     ConfigurationPage(Checkout checkout, SortedMap<String, String> defaults)
             throws IOException, ReflectiveOperationException {
         this.defaults = defaults;
         Path mapping = checkout.resolve(MAPPING);
-        MappedKeys.in(new JavaSources(List.of(mapping)))
-                .forEach(key -> descriptions.put(key.name(), key.description()));
+        for (MappedKeys.Key key : MappedKeys.in(new JavaSources(List.of(mapping)))) {
+            descriptions.put(key.name(), key.description());
+            if (key.isExpert()) {
+                experts.add(key.name());
+            }
+        }
         // The libraries of the server must not mix with those of the CLI.
         try (URLClassLoader server =
                 new URLClassLoader(
@@ -79,6 +98,9 @@ final class ConfigurationPage {
                     String name = prefix + "." + call(key, "name");
                     descriptions.put(name, call(key, "description").toString());
                     pluginPrefixes.put(name, prefix);
+                    if ((Boolean) call(key, "isExpert")) {
+                        experts.add(name);
+                    }
                 }
             }
         }
@@ -97,20 +119,36 @@ final class ConfigurationPage {
 
     String generate() {
         SortedMap<String, StringBuilder> tables = new TreeMap<>();
-        defaults.forEach((key, value) ->
-                tables.computeIfAbsent(group(key), _ -> new StringBuilder())
-                        .append(
-                                Markdown.row(
-                                        "`" + key + "`",
-                                        value.isEmpty() ? "" : "`" + value + "`",
-                                        Markdown.escape(description(key)))));
+        StringBuilder expertRows = new StringBuilder();
+        defaults.forEach((key, value) -> {
+            StringBuilder rows =
+                    experts.contains(key)
+                            ? expertRows
+                            : tables.computeIfAbsent(group(key), _ -> new StringBuilder());
+            rows.append(
+                    Markdown.row(
+                            "`" + key + "`",
+                            value.isEmpty() ? "" : "`" + value + "`",
+                            Markdown.escape(description(key))));
+        });
         StringBuilder page = new StringBuilder(Markdown.GENERATED + INTRODUCTION);
         tables.forEach((group, rows) ->
                 page.append("\n## ")
                         .append(group.equals("ridgeline") ? "Node and cluster" : "`" + group + "`")
-                        .append("\n\n| key | default | meaning |\n| --- | --- | --- |\n")
+                        .append('\n')
+                        .append(TABLE_HEAD)
                         .append(rows));
-        return page.toString();
+        return page + EXPERTS_HEADING + EXPERTS_INTRODUCTION + TABLE_HEAD + expertRows;
+    }
+
+    /// {@return the keys that the page of a release lists as experts' settings}
+    static List<String> expertKeys(String page) {
+        int heading = page.indexOf(EXPERTS_HEADING);
+        return KEY_IN_ROW
+                .matcher(heading < 0 ? "" : page.substring(heading))
+                .results()
+                .map(row -> row.group(1))
+                .toList();
     }
 
     private String description(String key) {

@@ -20,7 +20,7 @@ import javax.lang.model.element.Modifier;
 /// records of Spring in their sources, which also have the descriptions.
 final class MappedKeys {
     /// @param defaultValue empty if there is none
-    record Key(String name, String defaultValue, String description) {}
+    record Key(String name, String defaultValue, String description, boolean isExpert) {}
 
     private final JavaSources sources;
     private final List<Key> keys = new ArrayList<>();
@@ -34,11 +34,11 @@ final class MappedKeys {
         sources.types()
                 .forEach((name, type) ->
                         annotation(type.getModifiers(), "ConfigMapping", "ConfigurationProperties")
-                                .ifPresent(prefix -> found.addGroup(name, type, prefix)));
+                                .ifPresent(prefix -> found.addGroup(name, type, prefix, false)));
         return List.copyOf(found.keys);
     }
 
-    private void addGroup(String root, ClassTree group, String prefix) {
+    private void addGroup(String root, ClassTree group, String prefix, boolean isExpert) {
         for (Tree member : group.getMembers()) {
             if (member instanceof MethodTree method && method.getBody() == null) {
                 add(
@@ -47,10 +47,18 @@ final class MappedKeys {
                         method,
                         method.getName(),
                         method.getReturnType(),
-                        method.getModifiers());
+                        method.getModifiers(),
+                        isExpert);
             } else if (member instanceof VariableTree field
                     && !field.getModifiers().getFlags().contains(Modifier.STATIC)) {
-                add(root, prefix, field, field.getName(), field.getType(), field.getModifiers());
+                add(
+                        root,
+                        prefix,
+                        field,
+                        field.getName(),
+                        field.getType(),
+                        field.getModifiers(),
+                        isExpert);
             }
         }
     }
@@ -61,18 +69,25 @@ final class MappedKeys {
             Tree member,
             CharSequence name,
             Tree type,
-            ModifiersTree modifiers) {
+            ModifiersTree modifiers,
+            boolean inExpertGroup) {
+        boolean isExpert =
+                inExpertGroup
+                        || modifiers.getAnnotations().stream()
+                                .anyMatch(each ->
+                                        each.getAnnotationType().toString().equals("Expert"));
         String kebabCase = name.toString().replaceAll("(?=[A-Z])", "-").toLowerCase(Locale.ROOT);
         String key = prefix + "." + annotation(modifiers, "WithName").orElse(kebabCase);
         ClassTree group = sources.types().get(root + "$" + type);
         if (group != null && group.getKind() != Tree.Kind.ENUM) {
-            addGroup(root, group, key);
+            addGroup(root, group, key, isExpert);
         } else {
             keys.add(
                     new Key(
                             key,
                             annotation(modifiers, "WithDefault", "DefaultValue").orElse(""),
-                            sources.comment(member)));
+                            sources.comment(member),
+                            isExpert));
         }
     }
 

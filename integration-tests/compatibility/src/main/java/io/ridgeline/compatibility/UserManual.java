@@ -20,6 +20,7 @@ final class UserManual {
             Pattern.compile("^(?:ridgeline_)?(\\w+?)(?:_bucket|_count|_sum|_max)? : ");
 
     private final Set<String> names = new HashSet<>();
+    private final List<String> expertKeys;
 
     UserManual(Checkout checkout) throws IOException {
         List<Path> pages = new ArrayList<>(List.of(checkout.resolve("README.md")));
@@ -31,6 +32,9 @@ final class UserManual {
             CODE.matcher(Files.readString(page)).results().forEach(code -> add(code.group()));
         }
         add(checkout.dashboards());
+        expertKeys =
+                ConfigurationPage.expertKeys(
+                        Files.readString(checkout.resolve(ConfigurationPage.PATH)));
     }
 
     private void add(String text) {
@@ -44,10 +48,12 @@ final class UserManual {
     }
 
     /// {@return whether the manual shows the subject of a line of a description} It has complete
-    /// references of everything but the JSON of commands and the metrics.
+    /// references of everything but the JSON of commands and the metrics, and promises nothing
+    /// about experts' settings.
     boolean shows(Surface surface, String line) {
         return switch (surface) {
-            case PROTOS, COMMANDS, CONFIGURATION, HTTP_ROUTES -> true;
+            case PROTOS, COMMANDS, HTTP_ROUTES -> true;
+            case CONFIGURATION -> !expertKeys.contains(line.split(" ", 2)[0]);
             case JSON_OUTPUT -> hasName(FIELD.matcher(line));
             case METRICS -> hasName(METRIC.matcher(line));
         };

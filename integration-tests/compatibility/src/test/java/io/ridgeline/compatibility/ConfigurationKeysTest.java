@@ -50,9 +50,9 @@ class ConfigurationKeysTest {
                         """);
         assertThat(MappedKeys.in(new JavaSources(List.of(source))))
                 .containsExactly(
-                        new MappedKeys.Key("q.tls.reload-after", "1m", "The first line."),
-                        new MappedKeys.Key("q.tls.x.y", "", ""),
-                        new MappedKeys.Key("s.read-timeout", "5", ""));
+                        new MappedKeys.Key("q.tls.reload-after", "1m", "The first line.", false),
+                        new MappedKeys.Key("q.tls.x.y", "", "", false),
+                        new MappedKeys.Key("s.read-timeout", "5", "", false));
     }
 
     @Test

@@ -15,7 +15,8 @@ import org.junit.jupiter.api.TestInstance;
 @Tag("ci")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ProgramsIT {
-    private static final String REGENERATE = "%s is outdated; run integration-tests/compatibility/write-references";
+    private static final String REGENERATE =
+            "%s is outdated; run integration-tests/compatibility/write-references";
 
     private final Checkout checkout = new Checkout(Path.of(System.getProperty("ridgeline.root")));
     private final IntendedBreaks intended;
@@ -28,7 +29,8 @@ class ProgramsIT {
 
     @Test
     void programsOfTheLastReleaseBreakOnlyAsIntended() throws IOException {
-        RecordedRelease release = new RecordedRelease(checkout.resolve("integration-tests/compatibility/programs"));
+        RecordedRelease release =
+                new RecordedRelease(checkout.resolve("integration-tests/compatibility/programs"));
         requireNone(
                 intended.differencesFrom(release.breaksIn(checkout, survey)),
                 "the last release's manual shows these; undo each break, or, if users gain from it, list it in "
@@ -72,6 +74,19 @@ class ProgramsIT {
         assertThat(checkout.resolve(ConfigurationPage.PATH))
                 .as(REGENERATE, ConfigurationPage.PATH)
                 .hasContent(new ConfigurationPage(checkout, survey.defaults()).generate());
+    }
+
+    @Test
+    void aReleasePromisesNothingAboutExpertsSettings() throws IOException {
+        UserManual manual = new UserManual(checkout);
+
+        assertThat(survey.defaults().keySet())
+                .filteredOn(key -> !manual.shows(Surface.CONFIGURATION, key + " : is accepted"))
+                .contains(
+                        "ridgeline.timings.transfer",
+                        "ridgeline.fault-tolerance.circuit.delay",
+                        "ridgeline.storage.file.heads")
+                .doesNotContain("ridgeline.timings.detector", "ridgeline.storage.file.pack-after");
     }
 
     @Test

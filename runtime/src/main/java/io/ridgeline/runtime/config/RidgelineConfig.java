@@ -124,9 +124,11 @@ public interface RidgelineConfig {
     Upgrade upgrade();
 
     /// Protection against other nodes that do not respond.
+    @Expert
     FaultTolerance faultTolerance();
 
     /// Reads and subscriptions.
+    @Expert
     Reads reads();
 
     /// The continuous verification of the data of this node.
@@ -203,6 +205,7 @@ public interface RidgelineConfig {
     /// Monitoring.
     interface Monitoring {
         /// The time between two samples of the node's state.
+        @Expert
         @WithDefault("1s")
         Duration interval();
 
@@ -384,10 +387,12 @@ public interface RidgelineConfig {
         /// The maximum number of unanswered appends of an `AppendStream` call. Beyond it, the
         /// server stops reading from the call until some are answered. A higher value reduces the
         /// throughput of an overloaded node.
+        @Expert
         @WithDefault("4096")
         int callAppends();
 
         /// The maximum total size of the unanswered appends of an `AppendStream` call.
+        @Expert
         @WithDefault("8M")
         MemorySize callBytes();
 
@@ -420,18 +425,20 @@ public interface RidgelineConfig {
         @WithDefault("30s")
         Duration requestTimeout();
 
-        /// The time without a heartbeat after which a node is considered down; at least 400 ms, which is four heartbeats.
-        /// A longer time tolerates longer pauses of machines and networks,
-        /// but delays takeovers.
+        /// The time without a heartbeat after which a node is considered down; at least 400 ms,
+        /// which is four heartbeats. A longer time tolerates longer pauses of machines and
+        /// networks, but delays takeovers.
         @WithDefault("1500ms")
         Duration detector();
 
         /// The time after which a node without a connection is considered down, at most the
         /// detector's time. It can be shorter, because a process that dies loses its connections.
+        @Expert
         @WithDefault("300ms")
         Duration lostConnection();
 
         /// The time after which a takeover without progress is abandoned; at least 400 ms.
+        @Expert
         @WithDefault("3s")
         Duration takeover();
 
@@ -441,10 +448,12 @@ public interface RidgelineConfig {
         Duration handBack();
 
         /// How long writes may be delayed while a partition is handed over.
+        @Expert
         @WithDefault("2s")
         Duration transfer();
 
         /// A coordinator whose fsync takes longer than this hands its partitions over.
+        @Expert
         @WithDefault("2s")
         Duration syncLate();
 
@@ -462,6 +471,7 @@ public interface RidgelineConfig {
 
         /// Syncs that are faster than this never make a host sick, nor do messages that are late by
         /// less than twice this time, or 1.5 times on a link with a long round trip.
+        @Expert
         @WithDefault("40ms")
         Duration slow();
 

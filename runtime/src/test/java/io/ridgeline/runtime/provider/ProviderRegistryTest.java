@@ -189,7 +189,7 @@ class ProviderRegistryTest {
         @Test
         void anotherMajorVersionOfTheSpi() throws IOException {
             plugin("old", "old").spiMajor(99).write();
-            refuses(() -> load(), Kind.INCOMPATIBLE, "acme.Policy", "version 99", "has 2.3");
+            refuses(() -> load(), Kind.INCOMPATIBLE, "acme.Policy", "version 99", "has 2.4");
         }
 
         @Test

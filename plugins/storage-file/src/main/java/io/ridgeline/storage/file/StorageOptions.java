@@ -22,17 +22,17 @@ public record StorageOptions(
         @Nullable Duration packAfter) {
     static final List<ConfigKey> KEYS =
             List.of(
-                    new ConfigKey("segment-size", "64M", "Size of a log file; 64K to 1G."),
-                    new ConfigKey(
+                    ConfigKey.expert("segment-size", "64M", "Size of a log file; 64K to 1G."),
+                    ConfigKey.expert(
                             "cache-size",
                             "2M",
                             "Heap for the newest entries of each bucket; 0 to 1G. An entry counts with its size and 1 KiB."),
-                    new ConfigKey(
+                    ConfigKey.expert(
                             "heads",
                             "50000",
                             "Number of streams per bucket whose last version is cached; 1 to"
                                     + " 10000000. A stream counts once more for each 128 characters of its name and key."),
-                    new ConfigKey(
+                    ConfigKey.expert(
                             "index-events",
                             "100000",
                             "Number of events per bucket that are indexed in memory before the"

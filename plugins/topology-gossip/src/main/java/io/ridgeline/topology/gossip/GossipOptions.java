@@ -90,8 +90,8 @@ record GossipOptions(
                             "Number of nodes that found the cluster, the same on all of them, up to"
                                     + " 64; 0 for a node that joins later; none if it joins after"
                                     + " founders were taken off the allow list."),
-                    new ConfigKey("interval", "1s", "Time between two exchanges, 50ms to 1m."),
-                    new ConfigKey(
+                    ConfigKey.expert("interval", "1s", "Time between two exchanges, 50ms to 1m."),
+                    ConfigKey.expert(
                             "suspect-after",
                             "10s",
                             "Silence after which a member is suspect; at least three"

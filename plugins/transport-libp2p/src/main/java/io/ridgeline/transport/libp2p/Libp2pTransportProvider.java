@@ -59,7 +59,7 @@ public final class Libp2pTransportProvider implements TransportProvider {
                         "File with the node's private key, readable by its owner only; created at"
                                 + " the first start. Default: transport-libp2p/identity.key in the data"
                                 + " folder."),
-                new ConfigKey(
+                ConfigKey.expert(
                         "handshake-timeout",
                         "10s",
                         "Time limit from a TCP connection until messages can be exchanged."));
