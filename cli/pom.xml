@@ -22,6 +22,10 @@
     </dependency>
     <dependency>
       <groupId>io.ridgeline</groupId>
+      <artifactId>ridgeline-input</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.ridgeline</groupId>
       <artifactId>ridgeline-server-commands</artifactId>
     </dependency>
     <dependency>
