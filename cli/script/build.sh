@@ -31,7 +31,7 @@ build() {
 # Warns if a source of a jar has changed since the jar was built. The time of the build is that of the jar's last status change,
 # because "fits" in caches.sh sets its modification time back.
 warn_if_stale() {
-  local module sources=("$home/pom.xml") modules=("$home"/{spi,api,clients/java,clients/admin,cli/server-commands}) changed
+  local module sources=("$home/pom.xml") modules=("$home"/{spi,api,clients/java,clients/admin,cli/input,cli/server-commands}) changed
   [ -e "$1" ] || return 0
   if [ "$1" = "$cli.jar" ]; then
     modules+=("$home/cli")
