@@ -8,6 +8,7 @@ import io.ridgeline.cli.server.ConfigSyntax;
 import io.ridgeline.cli.server.ConfiguredCommand;
 import io.ridgeline.cli.server.DevSyntax;
 import io.ridgeline.cli.server.IdentitySyntax;
+import io.ridgeline.cli.server.PlainArguments;
 import io.ridgeline.cli.server.ProvidersSyntax;
 import io.ridgeline.cli.server.ServerCommand;
 import io.ridgeline.cli.server.ServerTree;
@@ -62,7 +63,7 @@ public final class Main {
         int code;
         try {
             ServerCommand command =
-                    StartSyntax.recognize(args).or(() -> ServerTree.parse(args)).orElse(null);
+                    PlainArguments.recognize(args).or(() -> ServerTree.parse(args)).orElse(null);
             code = command == null ? 0 : run(command);
             if (command instanceof StartSyntax) {
                 // A started node exits when Quarkus does.

@@ -72,30 +72,34 @@ class ServerTreeTest {
         assertThat(restart.common.json).isTrue();
     }
 
-    @Test
-    void aStartWithAnyOfItsOptionsIsRecognizedAsTheParserReadsIt() {
-        List<String> words = new ArrayList<>(List.of("start"));
-        for (OptionSpec option : new CommandLine(new StartSyntax()).getCommandSpec().options()) {
-            String name = option.longestName();
-            if (name.equals("-D")) {
+    @ParameterizedTest
+    @ValueSource(strings = {"start", "config show"})
+    void plainArgumentsWithAnyOptionAreRecognizedAsTheParserReadsThem(String name) {
+        List<String> words = new ArrayList<>(List.of(name.split(" ", -1)));
+        CommandLine command = new CommandLine(parse(ServerCommand.class, name));
+        for (OptionSpec option : command.getCommandSpec().options()) {
+            String word = option.longestName();
+            if (word.equals("-D")) {
                 words.add("-Da=${b}=\"c\"");
             } else if (option.arity().max() > 0) {
-                words.addAll(List.of(name, "--json", name, "@value" + name));
+                words.addAll(List.of(word, "--json", word, "@value" + word));
             } else if (!option.usageHelp()) {
-                words.add(name);
+                words.add(word);
             }
         }
         String[] arguments = words.toArray(String[]::new);
 
-        assertThat(StartSyntax.recognize(arguments).orElseThrow())
+        assertThat(PlainArguments.recognize(arguments).orElseThrow())
                 .usingRecursiveComparison()
+                .withStrictTypeChecking()
                 .isEqualTo(ServerTree.parse(arguments).orElseThrow());
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"start -h", "start --help x", "start --data", "start --data=d", "dev"})
+    @ValueSource(
+            strings = {"start -h", "start --help x", "start --data", "start --data=d", "config"})
     void otherArgumentsAreLeftToTheParser(String line) {
-        assertThat(StartSyntax.recognize(line.split(" ", -1))).isEmpty();
+        assertThat(PlainArguments.recognize(line.split(" ", -1))).isEmpty();
     }
 
     @ParameterizedTest
