@@ -36,6 +36,7 @@
     <module>server/launcher</module>
     <module>clients/admin</module>
     <module>cli/input</module>
+    <module>cli/server-commands</module>
     <module>cli</module>
     <module>plugins/storage-file</module>
     <module>plugins/quorum-majority</module>
@@ -329,6 +330,11 @@
       <dependency>
         <groupId>io.ridgeline</groupId>
         <artifactId>ridgeline-input</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.ridgeline</groupId>
+        <artifactId>ridgeline-server-commands</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

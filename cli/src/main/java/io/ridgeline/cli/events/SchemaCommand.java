@@ -2,13 +2,13 @@ package io.ridgeline.cli.events;
 
 import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.api.forms.Prefixes;
-import io.ridgeline.cli.command.CommonOptions;
 import io.ridgeline.cli.command.Converters;
 import io.ridgeline.cli.command.InputFiles;
 import io.ridgeline.cli.command.MonitoringCommand;
 import io.ridgeline.cli.command.Prefix;
 import io.ridgeline.cli.output.Style;
 import io.ridgeline.cli.output.Table;
+import io.ridgeline.cli.server.CommonOptions;
 import io.ridgeline.client.Compatibility;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.SchemaDefinition;

@@ -77,10 +77,23 @@ class ProgramsIT {
     }
 
     @Test
+    void aReleasePromisesNothingAboutExpertsSettings() throws IOException {
+        UserManual manual = new UserManual(checkout);
+
+        assertThat(survey.defaults().keySet())
+                .filteredOn(key -> !manual.shows(Surface.CONFIGURATION, key + " : is accepted"))
+                .contains(
+                        "ridgeline.timings.transfer",
+                        "ridgeline.fault-tolerance.circuit.delay",
+                        "ridgeline.storage.file.heads")
+                .doesNotContain("ridgeline.timings.detector", "ridgeline.storage.file.pack-after");
+    }
+
+    @Test
     void theReferenceOfCommandsIsCurrent() {
         assertThat(checkout.resolve(CommandsPage.PATH))
                 .as(REGENERATE, CommandsPage.PATH)
-                .hasContent(CommandsPage.generate(survey.cli(), survey.server()));
+                .hasContent(CommandsPage.generate(survey.cli()));
     }
 
     private static void requireNone(List<String> problems, String summary) {
