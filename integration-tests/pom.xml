@@ -81,16 +81,6 @@
       </exclusions>
     </dependency>
     <dependency>
-      <groupId>io.ridgeline</groupId>
-      <artifactId>ridgeline-server-commands</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>info.picocli</groupId>
-      <artifactId>picocli</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>org.hdrhistogram</groupId>
       <artifactId>HdrHistogram</artifactId>
       <scope>test</scope>
