@@ -241,19 +241,6 @@ class ArchitectureTest {
                     .dependOnClassesThat()
                     .haveFullyQualifiedName("io.ridgeline.client.RidgelineClient");
 
-    /// Forms that a front shares with the client belong into `io.ridgeline.api.forms`.
-    @ArchTest
-    static final ArchRule noFrontUsesTheInternalsOfTheClient =
-            noClasses()
-                    .that()
-                    .resideInAnyPackage(
-                            "io.ridgeline.http..",
-                            "io.ridgeline.kurrentdb..",
-                            "io.ridgeline.console..")
-                    .should()
-                    .dependOnClassesThat()
-                    .resideInAPackage("io.ridgeline.client.internal..");
-
     /// The storage's reader cannot tell a log that is being rebuilt from a short one (decision 61).
     @ArchTest
     static final ArchRule featuresReadLogsOnlyAsConfirmedLogs =

@@ -1,10 +1,10 @@
 package io.ridgeline.cli.cluster;
 
 import io.ridgeline.admin.Admin;
+import io.ridgeline.admin.ClusterJson;
 import io.ridgeline.admin.LayoutStatus;
 import io.ridgeline.admin.LayoutUpdate;
 import io.ridgeline.admin.PartitionNumbers;
-import io.ridgeline.admin.json.ClientJson;
 import io.ridgeline.cli.output.Style;
 import io.ridgeline.cli.output.Table;
 import io.ridgeline.cli.output.Terminal;
@@ -84,7 +84,7 @@ record LayoutPrinter(Terminal terminal, boolean json) {
     /// Prints one line that says whether a layout is settled.
     void state(LayoutStatus layout) {
         if (json) {
-            terminal.json(ClientJson.of(layout));
+            terminal.json(ClusterJson.of(layout));
             return;
         }
         Style style = terminal.outStyle();

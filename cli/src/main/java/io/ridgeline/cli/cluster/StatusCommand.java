@@ -2,9 +2,9 @@ package io.ridgeline.cli.cluster;
 
 import io.ridgeline.admin.Admin;
 import io.ridgeline.admin.ClusterHealth;
+import io.ridgeline.admin.ClusterJson;
 import io.ridgeline.admin.NodeStatus;
 import io.ridgeline.admin.PartitionNumbers;
-import io.ridgeline.admin.json.ClientJson;
 import io.ridgeline.api.forms.Release;
 import io.ridgeline.cli.command.MonitoringCommand;
 import io.ridgeline.cli.output.Style;
@@ -107,7 +107,7 @@ public final class StatusCommand extends MonitoringCommand {
         NodeStatus status = report.status();
         List<ClusterHealth.Finding> findings = report.findings();
         if (common.json) {
-            terminal.json(ClientJson.of(status, findings, report.releases()));
+            terminal.json(ClusterJson.of(status, findings, report.releases()));
             return;
         }
         Style style = terminal.outStyle();

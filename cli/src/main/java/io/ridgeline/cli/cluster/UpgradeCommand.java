@@ -1,11 +1,11 @@
 package io.ridgeline.cli.cluster;
 
 import io.ridgeline.admin.Admin;
+import io.ridgeline.admin.ClusterJson;
 import io.ridgeline.admin.NodeStatus;
 import io.ridgeline.admin.OperationContext;
 import io.ridgeline.admin.Upgrade;
 import io.ridgeline.admin.UpgradeStatus;
-import io.ridgeline.admin.json.ClientJson;
 import io.ridgeline.api.forms.Release;
 import io.ridgeline.cli.command.ClientCommand;
 import io.ridgeline.cli.command.CommandGroup;
@@ -39,7 +39,7 @@ public final class UpgradeCommand extends CommandGroup {
             Terminal terminal = terminal();
             UpgradeStatus status = Admin.of(client).upgradeStatus();
             if (common.json) {
-                terminal.json(ClientJson.of(status));
+                terminal.json(ClusterJson.of(status));
                 return;
             }
             Style style = terminal.outStyle();

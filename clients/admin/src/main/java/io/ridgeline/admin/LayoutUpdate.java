@@ -1,6 +1,5 @@
 package io.ridgeline.admin;
 
-import io.ridgeline.admin.json.ClientJson;
 import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.client.RidgelineException;
 import java.time.Duration;
@@ -155,7 +154,7 @@ public record LayoutUpdate(
         return new JsonFields()
                 .put("version", plan.layout().version())
                 .put("dryRun", dryRun)
-                .put("moves", plan.moves(), ClientJson::of)
+                .put("moves", plan.moves(), ClusterJson::of)
                 .put("copyMillis", plan.copyTime().toMillis())
                 .putIfAny("children", children())
                 .putIfAny("transferred", transfers.stream().map(Transfer::partition).toList());

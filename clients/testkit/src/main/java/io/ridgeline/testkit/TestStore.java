@@ -211,9 +211,9 @@ public final class TestStore implements AutoCloseable {
     /// Replaces the store with an empty one at the same addresses, in which all nodes run. It has
     /// no events, groups, schemas or rules, and its clock is that of the system again.
     ///
-    /// The [attached][#attach] clients start afresh: their caches
-    /// and the tables of their projections are empty, their subscriptions begin at the first event,
-    /// and their members join new groups.
+    /// The [attached][#attach] clients start afresh: their caches and the tables of their
+    /// projections are empty, their subscriptions begin at the first event, and their members join
+    /// new groups.
     ///
     /// @throws IllegalStateException if a handler does not end, or if the store has a
     ///   [folder][Builder#folder] whose data is to be kept
