@@ -83,7 +83,7 @@
               <target>
                 <delete dir="target/pages"/>
                 <copy todir="target/pages">
-                  <fileset dir=".." includes="CHANGELOG.md CONTRIBUTING.md docs/**/*.md"/>
+                  <fileset dir=".." includes="CHANGELOG.md CONTRIBUTING.md docs/**/*.md examples/*/README.md"/>
                 </copy>
                 <copy todir="target/pages/adapters">
                   <fileset dir="../clients" includes="README.md */README.md"/>

@@ -137,6 +137,7 @@
       <directory>../examples</directory>
       <outputDirectory>examples</outputDirectory>
       <excludes>
+        <exclude>*/README.md</exclude>
         <exclude>debian-changelogs</exclude>
         <exclude>git-history</exclude>
         <exclude>shop-events</exclude>

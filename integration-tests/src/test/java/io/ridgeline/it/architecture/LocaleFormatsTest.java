@@ -30,6 +30,8 @@ class LocaleFormatsTest {
                     "server/launcher",
                     "clients",
                     "cli",
+                    "cli/input",
+                    "cli/server-commands",
                     "plugins",
                     "fronts");
     private static final Pattern LITERAL =

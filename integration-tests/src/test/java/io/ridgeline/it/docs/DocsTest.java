@@ -100,6 +100,21 @@ class DocsTest {
         assertThat(dead).isEmpty();
     }
 
+    /// Maven's `-pl` takes folders.
+    @Test
+    void theModulesInCommandsExist() throws IOException {
+        Pattern modules = Pattern.compile("mvnw [^\\n`]*-pl '?([\\w/,!-]+)");
+        List<String> named = new ArrayList<>();
+        for (Path page : files(".md")) {
+            find(modules, Files.readString(page))
+                    .forEach(list -> named.addAll(List.of(list.replace("!", "").split(",", -1))));
+        }
+
+        assertThat(named)
+                .contains("server")
+                .allSatisfy(module -> assertThat(ROOT.resolve(module + "/pom.xml")).exists());
+    }
+
     /// The index is also the navigation of the site.
     @Test
     void theIndexListsEachPageOnce() throws IOException {

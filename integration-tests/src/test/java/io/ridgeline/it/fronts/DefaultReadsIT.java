@@ -75,6 +75,7 @@ class DefaultReadsIT {
             return RidgelineClient.builder()
                     .servers("localhost:" + alone.port())
                     .timeout(Duration.ofSeconds(1))
+                    .readTimeout(Duration.ofSeconds(8))
                     .build();
         }
 
