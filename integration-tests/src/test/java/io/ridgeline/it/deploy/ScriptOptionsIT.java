@@ -61,6 +61,7 @@ class ScriptOptionsIT {
     @ParameterizedTest
     @CsvSource({
         "user add ann, '', server",
+        "user --json add ann, '', server",
         "user add ann, db1:8080, cli",
         "user add ann --config=f, db1:8080, server",
         "user add ann -Da=b, db1:8080, server",

@@ -36,7 +36,15 @@ public final class PlainArguments {
         return Optional.of(command);
     }
 
+    /// These words ask for help even in the place of a value, as in `start --data --help`.
+    static boolean isHelp(String word) {
+        return word.equals("--help") || word.equals("-h");
+    }
+
     private static boolean accept(ConfiguredCommand command, String option, String value) {
+        if (isHelp(value)) {
+            return false;
+        }
         switch (option) {
             case "--config" -> command.config.file = new File(value);
             case "--data" -> command.data(new File(value));

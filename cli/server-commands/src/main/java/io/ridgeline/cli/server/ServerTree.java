@@ -1,5 +1,6 @@
 package io.ridgeline.cli.server;
 
+import java.util.stream.Stream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -74,12 +75,17 @@ public final class ServerTree {
     ///
     /// @throws ParameterException if they do not fit the syntax
     public static Optional<ServerCommand> parse(String... arguments) {
-        List<CommandLine> path = parser(arguments).parseArgs(arguments).asCommandLineList();
-        CommandLine named = path.getLast();
-        if (path.stream().anyMatch(CommandLine::isUsageHelpRequested)) {
-            named.usage(System.out, Help.Ansi.OFF);
+        CommandLine root = parser(arguments);
+        if (Stream.of(arguments).anyMatch(PlainArguments::isHelp)) {
+            CommandLine subject = root;
+            for (String word : arguments) {
+                subject = subject.getSubcommands().getOrDefault(word, subject);
+            }
+            subject.usage(System.out, Help.Ansi.OFF);
             return Optional.empty();
         }
+        List<CommandLine> path = root.parseArgs(arguments).asCommandLineList();
+        CommandLine named = path.getLast();
         if (!(named.getCommandSpec().userObject() instanceof ServerCommand command)) {
             throw new ParameterException(
                     named,

@@ -103,6 +103,15 @@ class ServerTreeTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"start --data --help", "dev --data -h", "config show --port -h"})
+    void helpInThePlaceOfAValueRunsNothing(String line) {
+        String[] arguments = line.split(" ", -1);
+
+        assertThat(PlainArguments.recognize(arguments)).isEmpty();
+        assertThat(ServerTree.parse(arguments)).isEmpty();
+    }
+
+    @ParameterizedTest
     @CsvSource(
             delimiter = '|',
             textBlock =
