@@ -54,7 +54,7 @@ record CliCommands(CommandSpec root) {
                 .toList();
     }
 
-    /// {@return the commands that only the server runs; none in release 0.5.0}
+    /// {@return the commands that only the server runs}
     List<CommandSpec> serverCommands() {
         // Groups have only --json and --help.
         return tree(root)

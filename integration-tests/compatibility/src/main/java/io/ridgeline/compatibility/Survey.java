@@ -33,15 +33,9 @@ final class Survey {
         description(Surface.COMMANDS).addAll(cli.description());
 
         try (Programs programs = new Programs(checkout)) {
-            if (cli.serverCommands().isEmpty()) {
-                ServerHelp help = ServerHelp.load(programs);
-                serverNames.addAll(help.names());
-                description(Surface.COMMANDS).addAll(help.description());
-            } else {
-                cli.serverCommands().forEach(each -> serverNames.add(CliCommands.words(each)));
-                // Both programs run it.
-                serverNames.add("user add");
-            }
+            cli.serverCommands().forEach(each -> serverNames.add(CliCommands.words(each)));
+            // Both programs run it.
+            serverNames.add("user add");
 
             defaults = ConfigurationKeys.defaults(programs);
             Description keys = description(Surface.CONFIGURATION);

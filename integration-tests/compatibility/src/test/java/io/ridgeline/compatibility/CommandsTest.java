@@ -10,16 +10,6 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
 class CommandsTest {
-    private static final String HELP =
-            """
-            usage: ridgeline config show [options]   list all keys
-                   ridgeline dev         [options]   run a cluster; see dev --help
-
-              --port N     the port, which is
-                           for clients (gRPC) (8080; 0: any)
-              --json       print JSON
-            """;
-
     private static CommandSpec read(UnaryOperator<OptionSpec.Builder> change) {
         OptionSpec.Builder option =
                 OptionSpec.builder("-n", "--limit")
@@ -73,15 +63,5 @@ class CommandsTest {
                                 read(option -> option.type(long.class))
                                         .addOption(OptionSpec.builder("--all").build())))
                 .isEmpty();
-    }
-
-    @Test
-    void theHelpOfTheServerGivesItsCommandsOptionsAndDefaults() {
-        assertThat(new ServerHelp(List.of(new ServerHelp.HelpPage(HELP))).description().lines())
-                .containsExactly(
-                        "ridgeline config show --json : is an option of arity 0",
-                        "ridgeline config show --port : defaults to 8080",
-                        "ridgeline config show --port : is an option of arity 1",
-                        "ridgeline config show : is a command");
     }
 }

@@ -21,7 +21,14 @@ import org.junit.jupiter.api.Test;
 class SingleDefinitionsTest {
     private static final List<String> MODULES =
             List.of(
-                    "spi", "engine", "api", "runtime", "fronts", "server", "clients/java", "clients/admin",
+                    "spi",
+                    "engine",
+                    "api",
+                    "runtime",
+                    "fronts",
+                    "server",
+                    "clients/java",
+                    "clients/admin",
                     "cli");
 
     private static final Map<String, Set<String>> HOMES =
@@ -59,7 +66,8 @@ class SingleDefinitionsTest {
         for (String module : MODULES) {
             try (Stream<Path> files = Files.walk(TestEnvironment.root().resolve(module))) {
                 files.filter(file -> file.toString().matches(".*/src/main/java/.*\\.java"))
-.filter(file -> !file.toString().matches(".*/(spi/tck|engine/simulation)/.*"))
+                        .filter(file ->
+                                !file.toString().matches(".*/(spi/tck|engine/simulation)/.*"))
                         .forEach(sources::add);
             }
         }

@@ -17,8 +17,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Stream;
 import org.postgresql.ds.PGSimpleDataSource;
 
-/// A shop with a process, a projection in the cluster order and a fold by stream. Compiles against
-/// releases from 0.5.0 on.
+/// A shop with a process, a projection in the cluster order and a fold by stream.
 final class ApplicationWorkload implements AutoCloseable {
     static final Duration PATIENCE = Duration.ofMinutes(1);
 

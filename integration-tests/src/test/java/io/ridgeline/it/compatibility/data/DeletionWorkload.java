@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Map;
 
 /// Stores everything that deletes events, or only looks as if it would: rules, stream metadata from
-/// each front, tombstones and erasures. Compiles against releases from 0.3 on.
+/// each front, tombstones and erasures.
 final class DeletionWorkload {
     /// Their metadata has limits, but came from a front in which limits have no effect.
     static final List<String> INERT = List.of("inert-count", "inert-age", "inert-tb", "inert-grpc");

@@ -16,8 +16,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /// Records opaque checkpoints, each with the events that follow it, a consumer group, and a rule of
-/// retention. Unlike [FeatureWorkload], it does not compile against release 0.2, which lacks the
-/// cluster order.
+/// retention.
 final class OrderWorkload {
     static final String FILE = "opaque-checkpoints.txt";
 

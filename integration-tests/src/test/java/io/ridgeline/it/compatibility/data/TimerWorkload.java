@@ -14,7 +14,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 
-/// Stores timers in every state. Compiles against releases from 0.5.0 on.
+/// Stores timers in every state.
 final class TimerWorkload {
     static final String TIMERS_FILE = "timers.txt";
 

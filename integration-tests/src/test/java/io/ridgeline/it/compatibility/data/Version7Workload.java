@@ -34,7 +34,7 @@ import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 
 /// Stores the formats that came with log version 7: snapshots, a group by event, the marks of link
-/// streams, and the id of an erasure. Compiles against releases from 0.4.0 on.
+/// streams, and the id of an erasure.
 final class Version7Workload {
     static final String LINKS_FILE = "links.txt";
     static final String QUEUE_FILE = "queue.txt";

@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// The application that `integration-tests/compatibility/data/record` runs with the client of a
-/// release. It uses only the API of the first release.
+/// release.
 final class Workload {
     /// The stream with the events that an export of release 0.1 cannot represent.
     static final String AMBIGUOUS = "ambiguous";
