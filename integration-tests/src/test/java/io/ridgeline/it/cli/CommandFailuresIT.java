@@ -108,7 +108,9 @@ class CommandFailuresIT {
                     "partition rejoin --export",
                     "needs a fenced replica",
                     "partition rejoin --export-erasures",
-                    "needs a fenced replica");
+                    "needs a fenced replica",
+                    "user add --config",
+                    "the server's program reads it, as it does for 'start'");
 
     private final Path folder = TestEnvironment.folder(CommandFailuresIT.class, "cluster");
     private final LocalCluster cluster =

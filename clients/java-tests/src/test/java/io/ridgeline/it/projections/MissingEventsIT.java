@@ -286,7 +286,10 @@ class MissingEventsIT {
     }
 
     private static boolean isOfClient(JavaMethodCall call, String... methods) {
-        return call.getTargetOwner().isEquivalentTo(RidgelineClient.class)
+        // Commands read through EventCalls, which is not public.
+        JavaClass owner = call.getTargetOwner();
+        return (owner.isEquivalentTo(RidgelineClient.class)
+                        || owner.getName().equals("io.ridgeline.client.EventCalls"))
                 && List.of(methods).contains(call.getName());
     }
 
