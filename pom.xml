@@ -58,8 +58,6 @@
     <module>server</module>
     <module>server/embedded</module>
     <module>benchmarks</module>
-    <module>integration-tests/parent</module>
-    <module>integration-tests</module>
   </modules>
 
   <properties>
@@ -778,10 +776,12 @@
         <module>clients</module>
         <module>clients/kafka</module>
         <module>integration-tests/compatibility</module>
+        <module>integration-tests/parent</module>
         <module>integration-tests/harness</module>
         <module>clients/java-tests</module>
         <module>fronts/http/tests</module>
         <module>fronts/kurrentdb/tests</module>
+        <module>integration-tests</module>
       </modules>
     </profile>
     <!-- Gives the modules that users build against the form in which they are published; clients/build activates it. -->
