@@ -159,12 +159,14 @@ final class FakeMerge {
                 server.stallsSent.incrementAndGet();
                 return;
             }
+            // Taken first, so that it covers no event that is appended after the search.
+            Position end = server.store.end();
             List<RecordedEvent> events =
                     take(request.getAll().getAfter(), request.getFilter(), false, Long.MAX_VALUE);
             if (events.isEmpty()) {
                 if (!isCaughtUp) {
                     isCaughtUp = true;
-                    frame.getCaughtUpBuilder().setPosition(server.store.end());
+                    frame.getCaughtUpBuilder().setPosition(end);
                     send(frame, request, answers);
                 }
                 return;
