@@ -5,7 +5,6 @@ import io.grpc.MethodDescriptor;
 import io.ridgeline.api.v1.AdminGrpc;
 import io.ridgeline.api.v1.GetStatusRequest;
 import io.ridgeline.api.v1.GetStatusResponse;
-import io.ridgeline.client.internal.Failure;
 import io.ridgeline.client.internal.FeedFactory;
 import io.ridgeline.client.internal.MemberCalls;
 import io.ridgeline.client.internal.NodeSelector;
@@ -60,9 +59,7 @@ public final class ClusterCalls {
     ///
     /// @throws RidgelineException if the command fails, or the thread is interrupted
     public static <T> T awaitCommand(CompletableFuture<T> answer) {
-        return RidgelineException.await(
-                answer,
-                Failure.of(ErrorCode.CANCELLED, Outcome.UNKNOWN, "interrupted while waiting"));
+        return RidgelineException.await(answer, RidgelineException.COMMAND_INTERRUPTED);
     }
 
     /// {@return the event in a message}
@@ -184,7 +181,7 @@ public final class ClusterCalls {
     /// [RidgelineClient#streams] does not list} The nodes read all their logs for this. Needs the
     /// role `operator` or `admin`.
     public List<Source.OneStream> unwrittenTombstones() {
-        return new StreamListing(feeds).unwrittenTombstones();
+        return new StreamLister(feeds).unwrittenTombstones();
     }
 
     /// Looks up a stream whose partition key is its name, without a search. Needs the role
@@ -193,6 +190,6 @@ public final class ClusterCalls {
     /// @param name the whole name of the stream
     /// @return the summary of the stream; empty if there is none
     public Optional<StreamPage.Summary> stream(String name) {
-        return new StreamListing(feeds).stream(name);
+        return new StreamLister(feeds).stream(name);
     }
 }

@@ -56,7 +56,7 @@ public final class Erasures {
         try {
             return RidgelineException.await(
                     calls.lengthy(ErasureGrpc.getEraseMethod(), request, true),
-                    Failure.of(ErrorCode.CANCELLED, Outcome.UNKNOWN, "interrupted while waiting"));
+                    RidgelineException.COMMAND_INTERRUPTED);
         } catch (RidgelineException e) {
             if (!hasBegun || e.outcome() == Outcome.UNKNOWN) {
                 throw e;

@@ -2,7 +2,6 @@ package io.ridgeline.client;
 
 import io.ridgeline.api.v1.GetBoundsResponse;
 import io.ridgeline.api.v1.PartitionPosition;
-import io.ridgeline.client.internal.FeedFactory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +21,6 @@ import org.jspecify.annotations.Nullable;
 /// quorum. Arguments must belong to the key, or they may cause an [IllegalArgumentException].
 public final class KeyOffsets {
     private final EventCalls client;
-    private final FeedFactory feeds;
     private final Source key;
     private final NavigableMap<Integer, Span> spans = new ConcurrentSkipListMap<>();
 
@@ -39,9 +37,8 @@ public final class KeyOffsets {
         }
     }
 
-    KeyOffsets(EventCalls client, FeedFactory feeds, Source key) {
+    KeyOffsets(EventCalls client, Source key) {
         this.client = client;
-        this.feeds = feeds;
         this.key = key;
     }
 
@@ -118,7 +115,7 @@ public final class KeyOffsets {
 
     /// Unlike the bounds of the key, the routing is available without a quorum.
     private boolean isFounding(int partition) {
-        Lineage known = feeds.nodes().map().lineage();
+        Lineage known = client.connection().feeds().nodes().map().lineage();
         return (known.parents().isEmpty() ? client.bounds().lineage() : known)
                 .founding()
                 .contains(partition);

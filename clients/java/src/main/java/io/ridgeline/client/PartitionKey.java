@@ -68,6 +68,6 @@ public final class PartitionKey {
 
     /// {@return a new converter between the positions of this key and its offsets} Does not block.
     public KeyOffsets offsets() {
-        return new KeyOffsets(client, client.connection().feeds(), source);
+        return new KeyOffsets(client, source);
     }
 }

@@ -12,7 +12,6 @@ import io.ridgeline.api.v1.ResumeRetentionRequest;
 import io.ridgeline.api.v1.RetentionGrpc;
 import io.ridgeline.api.v1.SetRetentionRuleRequest;
 import io.ridgeline.api.v1.SetStreamMetadataRequest;
-import io.ridgeline.client.internal.Failure;
 import io.ridgeline.client.internal.NodeSelector;
 import io.ridgeline.client.internal.Nodes;
 import io.ridgeline.client.internal.UnaryCalls;
@@ -164,6 +163,6 @@ public final class Retention {
     private <Q, R> R command(MethodDescriptor<Q, R> method, Q request) {
         return RidgelineException.await(
                 calls.command(method, request, NodeSelector.any(nodes)),
-                Failure.of(ErrorCode.CANCELLED, Outcome.UNKNOWN, "interrupted while waiting"));
+                RidgelineException.COMMAND_INTERRUPTED);
     }
 }

@@ -292,7 +292,7 @@ public final class RidgelineClient implements AutoCloseable {
     /// @param pageToken [StreamPage#nextPageToken] of the previous page; empty for the first one
     /// @param limit the maximum number of streams in the page, 1 to 1,000
     public StreamPage streams(String prefix, String pageToken, int limit) {
-        return new StreamListing(feeds).page(prefix, pageToken, limit);
+        return new StreamLister(feeds).page(prefix, pageToken, limit);
     }
 
     /// {@return all partitions, with the splits and merges that the answering node knows}

@@ -40,6 +40,10 @@ public abstract sealed class RidgelineException extends RuntimeException
     static final Failure INTERRUPTED =
             Failure.of(ErrorCode.CANCELLED, Outcome.NOTHING_HAPPENED, "interrupted while waiting");
 
+    /// The same for a command, which may take effect all the same.
+    static final Failure COMMAND_INTERRUPTED =
+            Failure.of(ErrorCode.CANCELLED, Outcome.UNKNOWN, INTERRUPTED.message());
+
     private final Failure failure;
 
     RidgelineException(Failure failure) {

@@ -12,7 +12,6 @@ import io.ridgeline.api.v1.ResumeSchemasRequest;
 import io.ridgeline.api.v1.Schema;
 import io.ridgeline.api.v1.SchemaRegistryGrpc;
 import io.ridgeline.api.v1.SetCompatibilityRequest;
-import io.ridgeline.client.internal.Failure;
 import io.ridgeline.client.internal.NodeSelector;
 import io.ridgeline.client.internal.Nodes;
 import io.ridgeline.client.internal.UnaryCalls;
@@ -194,6 +193,6 @@ public final class Schemas {
     private <Q, R> R change(MethodDescriptor<Q, R> method, Q request) {
         return RidgelineException.await(
                 calls.command(method, request, NodeSelector.any(nodes)),
-                Failure.of(ErrorCode.CANCELLED, Outcome.UNKNOWN, "interrupted while waiting"));
+                RidgelineException.COMMAND_INTERRUPTED);
     }
 }

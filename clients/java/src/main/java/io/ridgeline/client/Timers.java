@@ -8,7 +8,6 @@ import io.ridgeline.api.v1.ResumeTimersRequest;
 import io.ridgeline.api.v1.TimerRequest;
 import io.ridgeline.api.v1.TimerResponse;
 import io.ridgeline.api.v1.TimersGrpc;
-import io.ridgeline.client.internal.Failure;
 import io.ridgeline.client.internal.UnaryCalls;
 import java.util.Comparator;
 import java.util.List;
@@ -106,9 +105,8 @@ public final class Timers {
     private <Q, R> R send(MethodDescriptor<Q, R> method, Q request, boolean isCommand) {
         return RidgelineException.await(
                 calls.lengthy(method, request, isCommand),
-                Failure.of(
-                        ErrorCode.CANCELLED,
-                        isCommand ? Outcome.UNKNOWN : Outcome.NOTHING_HAPPENED,
-                        "interrupted while waiting"));
+                isCommand
+                        ? RidgelineException.COMMAND_INTERRUPTED
+                        : RidgelineException.INTERRUPTED);
     }
 }
