@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 
 /// PostgreSQL with a minimal table for events: unique ids, and unique versions in each stream. With
 /// a standby, a commit waits until the standby has it on disk, too.
-final class PostgreSql implements AutoCloseable {
+public final class PostgreSql implements AutoCloseable {
     private static final Pattern LATENCY = Pattern.compile("(?m)^latency average = ([0-9.]+) ms");
     private static final int LOADERS = 2;
     private static final int ROWS_PER_LOADER = 200_000;
@@ -39,11 +39,23 @@ final class PostgreSql implements AutoCloseable {
     private final List<Path> servers = new ArrayList<>();
 
     /// @param folder a directory that the user `postgres` can access
-    PostgreSql(Path folder, boolean hasStandby) throws IOException {
+    public PostgreSql(Path folder, boolean hasStandby) throws IOException {
         this.folder = folder;
         this.binaries = binaries();
         Path primary = ownFolder("primary");
-        asPostgres("initdb", "-D", primary.toString(), "-A", "trust", "-U", "postgres");
+        asPostgres(
+                "initdb",
+                "-D",
+                primary.toString(),
+                "-A",
+                "trust",
+                "-U",
+                "postgres",
+                "-E",
+                "UTF8",
+                "--locale",
+                "C",
+                "--no-sync");
         startServer(primary, port);
         sql(TABLE);
         if (hasStandby) {
@@ -51,6 +63,8 @@ final class PostgreSql implements AutoCloseable {
             asPostgres(
                     "pg_basebackup",
                     "-R",
+                    "--no-sync",
+                    "--checkpoint=fast",
                     "-D",
                     standby.toString(),
                     "-h",
@@ -122,8 +136,13 @@ final class PostgreSql implements AutoCloseable {
         servers.add(data);
     }
 
-    private List<String> psql(String... arguments) {
-        List<String> command = new ArrayList<>(List.of(binaries.resolve("psql").toString(), "-q"));
+    /// {@return the program `psql`}
+    public Path psql() {
+        return binaries.resolve("psql");
+    }
+
+    private List<String> psqlCommand(String... arguments) {
+        List<String> command = new ArrayList<>(List.of(psql().toString(), "-q"));
         command.addAll(List.of("-h", "127.0.0.1", "-p", Integer.toString(port), "-U", "postgres"));
         command.addAll(List.of("-v", "ON_ERROR_STOP=1"));
         command.addAll(List.of(arguments));
@@ -131,11 +150,11 @@ final class PostgreSql implements AutoCloseable {
     }
 
     private String sql(String statement) throws IOException {
-        return Processes.run(psql("-At", "-c", statement)).strip();
+        return Processes.run(psqlCommand("-At", "-c", statement)).strip();
     }
 
     /// {@return the options of a node that stores its events in a schema of this server}
-    List<String> nodeOptions(String schema) {
+    public List<String> nodeOptions(String schema) {
         return List.of(
                 "-Dridgeline.storage.type=postgres",
                 "-Dridgeline.storage.postgres.url=" + jdbcUrl(),
@@ -173,7 +192,7 @@ final class PostgreSql implements AutoCloseable {
         sql(
                 "alter table events alter data type text, drop constraint events_id_key, drop constraint events_stream_version_key");
         List<String> command =
-                psql("-c", "copy events (id, stream, version, type, data) from stdin");
+                psqlCommand("-c", "copy events (id, stream, version, type, data) from stdin");
         Process copy = new ProcessBuilder(command).redirectError(Redirect.INHERIT).start();
         try (PrintWriter rows = new PrintWriter(copy.outputWriter(StandardCharsets.UTF_8))) {
             AgedStore.forEachEvent(
@@ -265,7 +284,7 @@ final class PostgreSql implements AutoCloseable {
     }
 
     /// {@return the URL of the primary}
-    String jdbcUrl() {
+    public String jdbcUrl() {
         return "jdbc:postgresql://127.0.0.1:%d/postgres?user=postgres".formatted(port);
     }
 
@@ -287,7 +306,7 @@ final class PostgreSql implements AutoCloseable {
         scripts.parallelStream()
                 .forEach(script -> {
                     try {
-                        Processes.run(psql("-f", script.toString()));
+                        Processes.run(psqlCommand("-f", script.toString()));
                     } catch (IOException e) {
                         throw new UncheckedIOException(e);
                     }
@@ -324,7 +343,7 @@ final class PostgreSql implements AutoCloseable {
         double rows = Double.parseDouble(sql("select count(*) from events"));
         long began = System.nanoTime();
         Processes.run(
-                psql(
+                psqlCommand(
                         "-o",
                         "/dev/null",
                         "-c",

@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// One node of Ridgeline, or a cluster of several, with the load of `ridgeline bench`.
-final class RidgelineCluster implements AutoCloseable {
+public final class RidgelineCluster implements AutoCloseable {
     private static final String EVENT_BYTES = "256";
 
     private final String script;
@@ -31,7 +31,7 @@ final class RidgelineCluster implements AutoCloseable {
     ///
     /// @param root the root directory of the project
     /// @param options further options of the nodes
-    RidgelineCluster(
+    public RidgelineCluster(
             Path root, Path folder, int nodes, int seconds, int warmUpSeconds, String... options)
             throws IOException {
         this.script = root.resolve("ridgeline").toString();
@@ -66,7 +66,7 @@ final class RidgelineCluster implements AutoCloseable {
     }
 
     /// {@return the addresses of all nodes, as the client library takes them}
-    String servers() {
+    public String servers() {
         return nodes.stream().map(RidgelineCluster::address).collect(Collectors.joining(","));
     }
 
@@ -76,7 +76,7 @@ final class RidgelineCluster implements AutoCloseable {
     }
 
     /// {@return the HTTP port of the first node}
-    int managementPort() {
+    public int managementPort() {
         return nodes.getFirst().managementPort();
     }
 
@@ -192,7 +192,7 @@ final class RidgelineCluster implements AutoCloseable {
 
     /// {@return a client with a long timeout} A short interruption must not end a run of several
     /// hours.
-    RidgelineClient connect() {
+    public RidgelineClient connect() {
         return RidgelineClient.builder().servers(servers()).timeout(Duration.ofMinutes(1)).build();
     }
 }

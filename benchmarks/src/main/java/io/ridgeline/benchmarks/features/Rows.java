@@ -1,0 +1,212 @@
+package io.ridgeline.benchmarks.features;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.regex.Pattern;
+
+/// Measures and prints the rows of the table. Both sides of a row warm up by the same rule, and
+/// then take turns.
+final class Rows {
+    /// The most callers of a row.
+    static final int CALLERS = 16;
+
+    private static final int TURNS = 3;
+    private static final int WARM_UPS_MAX = 8;
+    private static final double WARM_GAIN = 1.05;
+    private static final int PACED_CALLS = 25;
+
+    private final double turnSeconds;
+    private final Pattern wanted;
+    private final List<Double> ratios = new ArrayList<>();
+
+    /// One call of a feature or of its baseline.
+    interface Work {
+        /// @param caller the number of the calling thread, from 0
+        void run(int caller) throws Exception;
+    }
+
+    /// One measurement.
+    interface Turn {
+        /// {@return calls or events per second}
+        double rate() throws Exception;
+    }
+
+    enum Unit {
+        CALLS,
+        EVENTS,
+        MILLISECONDS;
+
+        String show(double rate) {
+            return switch (this) {
+                case CALLS -> "%,.0f/s".formatted(rate);
+                case EVENTS -> "%,.0f events/s".formatted(rate);
+                case MILLISECONDS -> (rate < 10 ? "%,.0f ms" : "%,.2f ms").formatted(1e3 / rate);
+            };
+        }
+    }
+
+    /// @param wanted selects rows by their first cell
+    Rows(double turnSeconds, Pattern wanted) {
+        this.turnSeconds = turnSeconds;
+        this.wanted = wanted;
+        System.out.println("| work | baseline | Ridgeline | the baseline | ratio |");
+        System.out.println("| --- | --- | --- | --- | --- |");
+    }
+
+    /// Measures calls without pauses, with each of some numbers of callers.
+    void rates(String work, String baseline, Work ours, Work theirs, int... callers)
+            throws Exception {
+        for (int count : callers) {
+            String name = count == 1 ? work : work + ", " + count + " callers";
+            warm(name, baseline, Unit.CALLS, repeated(count, ours), repeated(count, theirs));
+        }
+    }
+
+    /// Measures one caller without pauses, and then the median time of calls after random pauses.
+    void latencies(String work, String baseline, Work ours, Work theirs) throws Exception {
+        rates(work + ", without pauses", baseline, ours, theirs, 1);
+        cold(work + ", at a low rate", baseline, Unit.MILLISECONDS, paced(ours), paced(theirs));
+    }
+
+    /// Measures each side once its rate has stopped rising.
+    void warm(String work, String baseline, Unit unit, Turn ours, Turn theirs) throws Exception {
+        if (wanted.matcher(work).find()) {
+            warmUp(ours);
+            warmUp(theirs);
+            cold(work, baseline, unit, ours, theirs);
+        }
+    }
+
+    /// Measures without a warm-up, as is right for programs that start anew each time.
+    void cold(String work, String baseline, Unit unit, Turn ours, Turn theirs) throws Exception {
+        if (!wanted.matcher(work).find()) {
+            return;
+        }
+        double[] ourRates = new double[TURNS];
+        double[] theirRates = new double[TURNS];
+        for (int turn = 0; turn < TURNS; turn++) {
+            ourRates[turn] = ours.rate();
+            theirRates[turn] = theirs.rate();
+        }
+        double our = median(ourRates);
+        double their = median(theirRates);
+        ratios.add(our / their);
+        System.out.printf(
+                "| %s | %s | %s | %s | **%.2f** |%n",
+                work, baseline, unit.show(our), unit.show(their), our / their);
+    }
+
+    void printMean() {
+        double logarithm = ratios.stream().mapToDouble(Math::log).average().orElse(0);
+        System.out.printf(
+                "| geometric mean of %d rows | | | | **%.2f** |%n",
+                ratios.size(), Math.exp(logarithm));
+    }
+
+    /// Repeats a turn until two in a row were no faster than the best before them.
+    private static void warmUp(Turn turn) throws Exception {
+        double best = 0;
+        for (int count = 0, flat = 0; count < WARM_UPS_MAX && flat < 2; count++) {
+            double rate = turn.rate();
+            flat = rate > best * WARM_GAIN ? 0 : flat + 1;
+            best = Math.max(best, rate);
+        }
+    }
+
+    private static Turn paced(Work work) {
+        return () -> {
+            double[] rates = new double[PACED_CALLS];
+            for (int i = 0; i < rates.length; i++) {
+                Thread.sleep(5 + Inputs.random(31));
+                rates[i] = once(1, work).rate();
+            }
+            return median(rates);
+        };
+    }
+
+    /// {@return a turn of one call, which handles a number of events}
+    static Turn once(int events, Work work) {
+        return counted(() -> {
+            work.run(0);
+            return events;
+        });
+    }
+
+    /// {@return a turn of one call, which counts its events}
+    static Turn counted(Callable<Integer> work) {
+        return () -> {
+            long began = System.nanoTime();
+            return work.call() * 1e9 / (System.nanoTime() - began);
+        };
+    }
+
+    private Turn repeated(int callers, Work work) {
+        return counted(() -> {
+            LongAdder done = new LongAdder();
+            long end = System.nanoTime() + (long) (turnSeconds * 1e9);
+            inParallel(
+                    callers,
+                    caller -> {
+                        do {
+                            work.run(caller);
+                            done.increment();
+                        } while (System.nanoTime() < end);
+                    });
+            return done.intValue();
+        });
+    }
+
+    /// Makes a fixed number of calls, so that both stores grow alike.
+    static void repeat(int calls, int callers, Work work) throws Exception {
+        inParallel(
+                callers,
+                caller -> {
+                    for (int call = caller; call < calls; call += callers) {
+                        work.run(caller);
+                    }
+                });
+    }
+
+    static void inParallel(int callers, Work work) throws Exception {
+        try (ExecutorService threads = Executors.newFixedThreadPool(callers)) {
+            List<Future<?>> results = new ArrayList<>();
+            for (int i = 0; i < callers; i++) {
+                int caller = i;
+                results.add(
+                        threads.submit(() -> {
+                            work.run(caller);
+                            return caller;
+                        }));
+            }
+            for (Future<?> result : results) {
+                result.get();
+            }
+        }
+    }
+
+    private static double median(double[] values) {
+        Arrays.sort(values);
+        return values[values.length / 2];
+    }
+
+    /// Fails the benchmark after a wrong result.
+    static void require(long expected, long found) {
+        if (expected != found) {
+            throw new IllegalStateException("expected " + expected + ", but found " + found);
+        }
+    }
+
+    static void await(Semaphore done, int count) throws InterruptedException {
+        if (!done.tryAcquire(count, 2, TimeUnit.MINUTES)) {
+            throw new IllegalStateException(done.availablePermits() + " of " + count + " arrived");
+        }
+    }
+}
