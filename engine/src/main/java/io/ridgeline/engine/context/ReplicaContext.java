@@ -57,6 +57,12 @@ public interface ReplicaContext {
     /// Gathers a closed time for a node that has asked for it, which may be this one.
     void sendClosed(NodeId to, ClosedTime closed);
 
+    /// {@return whether readers of a node have lately waited for new events}
+    boolean hasReaders(NodeId node);
+
+    /// Notes that this coordinator has confirmed a write of a client.
+    void onWriteConfirmed();
+
     /// {@return the source of jitter and nonces}
     RandomGenerator random();
 

@@ -465,7 +465,9 @@ public final class Replication {
             return;
         }
         long now = context.now();
-        if (progress.confirmAt == Long.MAX_VALUE) {
+        if (context.hasReaders(progress.node)) {
+            progress.confirmAt = now;
+        } else if (progress.confirmAt == Long.MAX_VALUE) {
             progress.confirmAt = (now / CONFIRM_NANOS + 1) * CONFIRM_NANOS;
             context.piggybackWatermark(progress.node);
         }

@@ -3,9 +3,11 @@ package io.ridgeline.engine.coordinator;
 import io.ridgeline.engine.context.ReplicaContext;
 import io.ridgeline.engine.log.ReplicaLog;
 import io.ridgeline.engine.message.FromCoordinator.RoundRequest;
+import io.ridgeline.engine.request.ReadIndexRequest.Witness;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.transport.Lane;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /// Asks the other replicas whether they are still in this epoch, once per turn for all requests
 /// that need to know.
@@ -87,6 +89,25 @@ public final class Rounds {
             return counts ? sent : -1;
         }
         return replication.round(node, storageId);
+    }
+
+    /// {@return whether this replica and the follower that has forwarded a read are enough, so that
+    /// the read needs no round} Both were in this epoch after it had arrived.
+    public boolean areWitnessedBy(@Nullable Witness witness) {
+        if (witness == null
+                || witness.history() != log.promises().history()
+                || witness.epoch() != log.promises().epoch()
+                || replication.isRemoved(witness.storageId())) {
+            return false;
+        }
+        return log.memberships()
+                .holdsWrite((node, storageId) ->
+                        node.equals(context.self())
+                                ? roundOf(node, storageId)
+                                : node.equals(witness.node())
+                                                && storageId.equals(witness.storageId())
+                                        ? 0
+                                        : -1);
     }
 
     /// Repeats a round that is not complete.

@@ -4,6 +4,7 @@ import io.ridgeline.engine.context.ByteBudget;
 import io.ridgeline.engine.context.EngineEvent;
 import io.ridgeline.engine.context.NodeClock;
 import io.ridgeline.engine.context.Ports;
+import io.ridgeline.engine.message.Header;
 import io.ridgeline.engine.message.NodeMessage.DigestEntry;
 import io.ridgeline.engine.message.NodeMessage.ExecuteAnswer;
 import io.ridgeline.engine.message.NodeMessage.ExecuteForward;
@@ -14,6 +15,7 @@ import io.ridgeline.engine.request.AppendResult;
 import io.ridgeline.engine.request.AppendResult.Indeterminate.Cause;
 import io.ridgeline.engine.request.ExecuteTransaction;
 import io.ridgeline.engine.request.ReadIndexRequest;
+import io.ridgeline.engine.request.ReadIndexRequest.Witness;
 import io.ridgeline.engine.request.ReadIndexResult;
 import io.ridgeline.engine.settings.ShardSettings;
 import io.ridgeline.spi.Incarnation;
@@ -141,10 +143,20 @@ public final class Forwarding {
         }
         long id = addSent(new SentRead(request, to));
         long remaining = request.deadlineNanos() - clock.getAsLong();
+        Witness witness = request.witness();
+        Header follower =
+                witness == null
+                        ? null
+                        : new Header(
+                                request.partition(),
+                                witness.history(),
+                                witness.epoch(),
+                                witness.storageId());
         peers.send(
                 to,
                 Lane.REPLICATION,
-                new ReadIndexForward(id, request.partition(), remaining, request.partitionKey()));
+                new ReadIndexForward(
+                        id, request.partition(), remaining, request.partitionKey(), follower));
     }
 
     private long addSent(SentRequest sent) {
@@ -342,10 +354,20 @@ public final class Forwarding {
 
     /// Another node asks this one up to where a read must see.
     public void onForward(Incarnation sender, ReadIndexForward forward) {
+        Header follower = forward.follower();
+        Witness witness =
+                follower == null
+                        ? null
+                        : new Witness(
+                                sender.node(),
+                                follower.history(),
+                                follower.epoch(),
+                                follower.storageId());
         executor.execute(
                 new ReadIndexRequest(
                         forward.partition(),
-                        new ReadIndexRequest.Level.LinearizableElsewhere(forward.partitionKey()),
+                        new ReadIndexRequest.Level.LinearizableElsewhere(
+                                forward.partitionKey(), witness),
                         clock.getAsLong() + forward.remainingNanos(),
                         result ->
                                 peers.send(

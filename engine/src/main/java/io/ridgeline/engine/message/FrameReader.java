@@ -43,4 +43,17 @@ public final class FrameReader {
         }
         return null;
     }
+
+    /// {@return whether the remaining messages only serve to find a read index} These write nothing, unless they tell of a new epoch. It skips the messages that it has looked at.
+    ///
+    /// @throws MalformedDataException if it is damaged
+    public boolean hasOnlyReads() {
+        while (in.remaining() > 0) {
+            if (!PartitionMessageCodec.isRead(in.u8())) {
+                return false;
+            }
+            ByteBuffer _ = in.raw(in.u32());
+        }
+        return true;
+    }
 }

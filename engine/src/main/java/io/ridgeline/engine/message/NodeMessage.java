@@ -120,11 +120,14 @@ public sealed interface NodeMessage extends Message {
     ///
     /// @param remainingNanos the time until the answer is due
     /// @param partitionKey as in [io.ridgeline.engine.request.ReadIndexRequest.Level.Linearizable]
+    /// @param follower the header with which the sender would answer a round; null if it would not,
+    ///   or is of protocol version 8
     record ReadIndexForward(
             long requestId,
             PartitionId partition,
             long remainingNanos,
-            @Nullable String partitionKey)
+            @Nullable String partitionKey,
+            @Nullable Header follower)
             implements Forward {}
 
     /// The answer to a [ReadIndexForward].
@@ -141,7 +144,10 @@ public sealed interface NodeMessage extends Message {
     record CopyingBucket() implements NodeMessage {}
 
     /// Asks the coordinators of a bucket to close a time, for the ordered readers of the sender.
-    record CloseRequest(long time) implements NodeMessage {}
+    record CloseRequest(long time) implements NodeMessage {
+        /// Only tells that the sender has readers that wait for new events.
+        public static final long NO_TIME = 0;
+    }
 
     /// Answers to [CloseRequest]s, of any number of partitions.
     record CloseAnswer(List<ClosedTime> closed) implements NodeMessage {

@@ -41,8 +41,8 @@ final class NodeMessageCodec {
     private static final int FORWARD = 65;
     private static final int ANSWER = 66;
     private static final int OUTDATED = 67;
-    private static final int READ_FORWARD = 68;
-    private static final int READ_ANSWER = 69;
+    static final int READ_FORWARD = 68;
+    static final int READ_ANSWER = 69;
     private static final int CLOCKS = 70;
     private static final int CLOSE_REQUEST = 71;
     private static final int CLOSE_ANSWER = 72;
@@ -122,6 +122,10 @@ final class NodeMessageCodec {
                 if (forward.partitionKey() != null) {
                     out.string(forward.partitionKey());
                 }
+                out.u8(forward.follower() == null ? 0 : 1);
+                if (forward.follower() != null) {
+                    PartitionMessageCodec.header(forward.follower(), out);
+                }
                 yield READ_FORWARD;
             }
             case ReadIndexAnswer answer -> {
@@ -172,7 +176,8 @@ final class NodeMessageCodec {
                             in.size(),
                             new PartitionId(in.u32()),
                             in.size(),
-                            isAbsent(in) ? null : in.string());
+                            isAbsent(in) ? null : in.string(),
+                            isAbsent(in) ? null : PartitionMessageCodec.header(in));
             case READ_ANSWER -> new ReadIndexAnswer(in.size(), ReadIndexResultCodec.decode(in));
             case CLOCKS -> new Clocks(in.u64(), in.u64());
             case COPYING_BUCKET -> new CopyingBucket();

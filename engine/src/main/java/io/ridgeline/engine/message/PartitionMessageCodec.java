@@ -74,7 +74,16 @@ final class PartitionMessageCodec {
         };
     }
 
-    private static void header(Header header, ByteWriter out) {
+    /// {@return whether a type of message only serves to find a read index}
+    static boolean isRead(int type) {
+        return type == ROUND_REQUEST || type == ROUND_ANSWER || type == NodeMessageCodec.READ_FORWARD || type == NodeMessageCodec.READ_ANSWER;
+    }
+
+    static Header header(ByteReader in) {
+        return new Header(new PartitionId(in.u32()), in.small(), in.size(), in.uuid());
+    }
+
+    static void header(Header header, ByteWriter out) {
         out.u32(header.partition().value());
         out.varint(header.history());
         out.varint(header.epoch());
@@ -202,7 +211,7 @@ final class PartitionMessageCodec {
         if (type < WRITE || type > HORIZON_GRANT) {
             return null;
         }
-        Header header = new Header(new PartitionId(in.u32()), in.small(), in.size(), in.uuid());
+        Header header = header(in);
         return switch (type) {
             case WRITE -> new ReplicateWrite(header, position(in), position(in), entries(in));
             case ACK ->

@@ -210,7 +210,13 @@ public final class Admission {
             request.refuseOverloaded("waiting reads", host.timings());
         } else {
             long dependsOn = Math.max(epochStart, locks.lastUnlockIndex());
-            deferredReplies.add(request, dependsOn, rounds.join());
+            if (!rounds.areWitnessedBy(request.witness())) {
+                deferredReplies.add(request, dependsOn, rounds.join());
+            } else if (dependsOn > log.watermark().index()) {
+                deferredReplies.add(request, dependsOn, 0);
+            } else {
+                request.answer(log.readIndex());
+            }
             replication.confirmNow();
             host.touch();
         }

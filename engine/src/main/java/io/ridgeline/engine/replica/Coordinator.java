@@ -367,6 +367,7 @@ public final class Coordinator extends RoleState {
         while (queue.firstIndex() <= watermark) {
             ExecuteTransaction request = queue.take();
             if (request != null) {
+                host.onWriteConfirmed();
                 request.answer(
                         AppendResult.Appended.of(
                                 host.partition(),

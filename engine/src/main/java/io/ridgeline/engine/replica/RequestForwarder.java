@@ -3,6 +3,7 @@ package io.ridgeline.engine.replica;
 import io.ridgeline.engine.context.FailureDetector;
 import io.ridgeline.engine.coordinator.QuorumContact;
 import io.ridgeline.engine.log.Promises;
+import io.ridgeline.engine.message.Header;
 import io.ridgeline.engine.request.AppendResult;
 import io.ridgeline.engine.request.ExecuteTransaction;
 import io.ridgeline.engine.request.ReadIndexRequest;
@@ -61,10 +62,19 @@ final class RequestForwarder {
         host.forward(
                 new ReadIndexRequest(
                         host.partition(),
-                        new Level.LinearizableElsewhere(request.partitionKey()),
+                        new Level.LinearizableElsewhere(request.partitionKey(), witness()),
                         deadline,
                         result -> onReadForwarded(request, result)),
                 to);
+    }
+
+    /// {@return this replica, if it would answer a round of its promised epoch now}
+    private ReadIndexRequest.@Nullable Witness witness() {
+        Header own = promises.header();
+        return replica.role() instanceof Follower
+                ? new ReadIndexRequest.Witness(
+                        host.self(), own.history(), own.epoch(), own.storageId())
+                : null;
     }
 
     private void onReadForwarded(ReadIndexRequest request, ReadIndexResult result) {

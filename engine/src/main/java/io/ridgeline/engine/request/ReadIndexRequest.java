@@ -1,7 +1,9 @@
 package io.ridgeline.engine.request;
 
 import io.ridgeline.engine.settings.Timings;
+import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
+import java.util.UUID;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +29,10 @@ public record ReadIndexRequest(
         }
 
         /// The same for a reader on another node. Only the coordinator answers.
-        record LinearizableElsewhere(@Nullable String partitionKey) implements Level {}
+        ///
+        /// @param witness null unless the reader's node has a replica that follows the coordinator
+        record LinearizableElsewhere(@Nullable String partitionKey, @Nullable Witness witness)
+                implements Level {}
 
         /// The read includes at least the events that the caller has seen. The replica here waits
         /// for them.
@@ -35,6 +40,15 @@ public record ReadIndexRequest(
         /// @param history the history of the caller's position
         /// @param sequence the last sequence that the caller has seen; −1 for none
         record Session(int history, long sequence) implements Level {}
+    }
+
+    /// A follower that was in an epoch after the read had arrived, as if it had answered a round
+    /// (H10).
+    public record Witness(NodeId node, int history, long epoch, UUID storageId) {}
+
+    /// {@return the follower that has forwarded the read; null if there is none}
+    public @Nullable Witness witness() {
+        return level instanceof Level.LinearizableElsewhere elsewhere ? elsewhere.witness() : null;
     }
 
     /// {@return the key of a linearizable read; empty for all keys, null for none}

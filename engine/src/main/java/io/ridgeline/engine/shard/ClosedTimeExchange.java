@@ -1,5 +1,6 @@
 package io.ridgeline.engine.shard;
 
+import io.ridgeline.engine.context.NodeClock;
 import io.ridgeline.engine.context.Ports;
 import io.ridgeline.engine.forward.Forwarding;
 import io.ridgeline.engine.message.NodeMessage.CloseAnswer;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.LongSupplier;
 
 /// Passes requests to close a time to the coordinators of a bucket, and their answers back. All
 /// partitions share one message for each node. Nothing is repeated here: readers ask again.
@@ -24,17 +26,28 @@ final class ClosedTimeExchange {
     private final ReplicaTable replicas;
     private final PeerSet peers;
     private final Forwarding forwarding;
+    private final LongSupplier now;
+    private final ReadingNodes readers = new ReadingNodes();
+
+    /// The writes that were confirmed in this turn.
+    private int confirmedWrites;
 
     /// The answers of this turn.
     private final Map<NodeId, List<ClosedTime>> answers = new TreeMap<>();
 
     ClosedTimeExchange(
-            NodeId self, Ports ports, ReplicaTable replicas, PeerSet peers, Forwarding forwarding) {
+            NodeId self,
+            Ports ports,
+            ReplicaTable replicas,
+            PeerSet peers,
+            Forwarding forwarding,
+            LongSupplier now) {
         this.self = self;
         this.ports = ports;
         this.replicas = replicas;
         this.peers = peers;
         this.forwarding = forwarding;
+        this.now = now;
     }
 
     /// The readers of this node wait for a time.
@@ -55,6 +68,31 @@ final class ClosedTimeExchange {
     }
 
     void onRequest(NodeId node, long time) {
+        boolean isOrdered = time != CloseRequest.NO_TIME;
+        readers.onRequest(node, isOrdered, now.getAsLong());
+        if (isOrdered) {
+            close(node, time);
+        }
+    }
+
+    boolean hasReaders(NodeId node) {
+        return readers.contains(node, now.getAsLong());
+    }
+
+    void onWriteConfirmed() {
+        confirmedWrites++;
+    }
+
+    /// Closes the time of a single write before readers ask for it, which saves them a round trip.
+    /// Under load, their own requests make better batches.
+    void anticipate(NodeClock clock) {
+        if (confirmedWrites == 1) {
+            readers.takeUnasked(now.getAsLong()).forEach(node -> close(node, clock.latest()));
+        }
+        confirmedWrites = 0;
+    }
+
+    private void close(NodeId node, long time) {
         replicas.callAll(replica -> {
             if (!replica.partition().isSystem()) {
                 replica.role().onCloseRequest(node, time);

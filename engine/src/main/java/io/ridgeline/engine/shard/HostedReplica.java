@@ -278,6 +278,16 @@ final class HostedReplica implements ReplicaHost {
     }
 
     @Override
+    public boolean hasReaders(NodeId node) {
+        return shard.closedTimes().hasReaders(node);
+    }
+
+    @Override
+    public void onWriteConfirmed() {
+        shard.closedTimes().onWriteConfirmed();
+    }
+
+    @Override
     public RandomGenerator random() {
         return shard.random();
     }

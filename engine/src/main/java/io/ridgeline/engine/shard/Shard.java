@@ -155,7 +155,8 @@ public final class Shard {
                         clock,
                         new LocalExecutor());
         this.closedTimes =
-                new ClosedTimeExchange(settings.self().node(), ports, replicas, peers, forwarding);
+                new ClosedTimeExchange(
+                        settings.self().node(), ports, replicas, peers, forwarding, scheduler::now);
         this.resharding = new Resharding(replicas, ports, peers);
         this.childRouter =
                 new ChildRouter(
@@ -495,7 +496,9 @@ public final class Shard {
     /// Ordered readers of this node wait until all partitions of the bucket have closed a time.
     /// [Ports#closed] reports each one. Requests can be lost, so repeat this while readers wait.
     ///
-    /// @param time a later time than the node's clock counts as that
+    /// @param time a later time than the node's clock counts as that. With
+    ///   [NodeMessage.CloseRequest#NO_TIME], nothing is closed, but this node hears of commits at
+    ///   once for some seconds
     public void onCloseWanted(long time, long nowNanos) {
         scheduler.setNow(nowNanos);
         closedTimes.request(Math.min(time, clock.now()));
@@ -578,6 +581,7 @@ public final class Shard {
         resharding.endTurn();
         childRouter.endTurn();
         scheduler.servePages(settings.limits().bulkBytesPerTurnMax());
+        closedTimes.anticipate(clock);
         scheduler.endTurn();
         closedTimes.endTurn();
         peers.flush();

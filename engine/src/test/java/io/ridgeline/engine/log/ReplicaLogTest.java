@@ -241,6 +241,14 @@ class ReplicaLogTest {
         }
 
         @Override
+        public boolean hasReaders(NodeId node) {
+            return false;
+        }
+
+        @Override
+        public void onWriteConfirmed() {}
+
+        @Override
         public RandomGenerator random() {
             return new Random(1);
         }

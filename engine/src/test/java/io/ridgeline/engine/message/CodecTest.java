@@ -186,7 +186,7 @@ class CodecTest {
                         0));
         results().forEach((name, result) -> all.put(name, new ExecuteAnswer(6, result)));
         all.put("outdated", new OutdatedIncarnation(1_700_000_000_000L));
-        all.put("read-forward", new ReadIndexForward(6, P, 5_000, null));
+        all.put("read-forward", new ReadIndexForward(6, P, 5_000, null, null));
         readResults().forEach((name, result) -> all.put(name, new ReadIndexAnswer(6, result)));
         addVersionsThreeAndFour(all);
         addVersionSix(all);
@@ -280,7 +280,10 @@ class CodecTest {
                         all.put(
                                 "answer-" + result.getClass().getSimpleName(),
                                 new ExecuteAnswer(6, result)));
-        all.put("read-forward-key", new ReadIndexForward(6, P, 5_000, "x"));
+        all.put("read-forward-key", new ReadIndexForward(6, P, 5_000, "x", null));
+        all.put(
+                "read-forward-follower",
+                new ReadIndexForward(6, P, 5_000, null, new Header(P, 1, 2, new UUID(3, 4))));
         all.put("read-locked", new ReadIndexAnswer(6, new ReadIndexResult.Locked(P)));
     }
 
@@ -381,6 +384,16 @@ class CodecTest {
                 .forEach((name, hex) ->
                         assertThat(frame(read(HexFormat.of().parseHex(hex)).getFirst()))
                                 .isEqualTo(frame(Objects.requireNonNull(samples().get(name)))));
+    }
+
+    @Test
+    void onlyTheMessagesForAReadIndexCountAsReads() {
+        samples()
+                .forEach((name, message) ->
+                        assertThat(new FrameReader(ByteBuffer.wrap(frame(message))).hasOnlyReads())
+                                .as(name)
+                                .isEqualTo(
+                                        message instanceof RoundRequest || message instanceof RoundAnswer || message instanceof ReadIndexForward || message instanceof ReadIndexAnswer));
     }
 
     @Test

@@ -315,6 +315,7 @@ public final class GroupService {
                         caller,
                         () -> await.with(places.write(request.getPosition())),
                         timeout.plus(LEADER_TIMEOUT));
+        members.onAwaited(request.getGroup());
         RefusedException late =
                 RefusedException.of(
                         ErrorCode.TIMEOUT,

@@ -64,7 +64,7 @@ record LayoutStream(NodeContext context, Partition partition) {
         ReadIndexResult result =
                 await(
                         partition.submitReadIndex(
-                                new ReadIndexRequest.Level.LinearizableElsewhere(null),
+                                new ReadIndexRequest.Level.LinearizableElsewhere(null, null),
                                 TIMEOUT_NANOS));
         if (result instanceof ReadIndexResult.Ready ready) {
             return read(ready.watermark().index());

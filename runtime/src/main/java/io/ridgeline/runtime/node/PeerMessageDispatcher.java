@@ -157,7 +157,9 @@ final class PeerMessageDispatcher implements MessageHandler {
 
     private void onFrame(NodeId from, ByteBuffer message) {
         int length = message.remaining();
-        int bucket = new FrameReader(message.duplicate()).header().bucket();
+        FrameReader frame = new FrameReader(message.duplicate());
+        int bucket = frame.header().bucket();
+        boolean isReadOnly = frame.hasOnlyReads();
         List<ShardLoop> running = loops;
         if (bucket >= running.size()) {
             return;
@@ -179,6 +181,11 @@ final class PeerMessageDispatcher implements MessageHandler {
                     @Override
                     public int bytes() {
                         return length;
+                    }
+
+                    @Override
+                    public boolean isReadOnly() {
+                        return isReadOnly;
                     }
                 });
     }

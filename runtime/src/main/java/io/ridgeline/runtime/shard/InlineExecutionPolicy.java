@@ -41,6 +41,9 @@ final class InlineExecutionPolicy {
 
     /// {@return whether the calling thread may run an input}
     boolean admits(ShardInput input) {
+        if (input.isReadOnly()) {
+            return true;
+        }
         return isSmall(input.appends(), input.bytes())
                 && singleTurns >= SINGLE_TURNS_MIN
                 && syncNanos <= SYNC_NANOS_MAX;

@@ -23,4 +23,9 @@ public interface ShardInput {
     default int appends() {
         return 0;
     }
+
+    /// {@return whether it only serves a read, and so is not expected to wait for the disk}
+    default boolean isReadOnly() {
+        return false;
+    }
 }

@@ -286,6 +286,7 @@ public final class ShardLoop implements Ports {
                 && !storageFailed
                 && input.bytes() > 0
                 && inlinePolicy.admits(input)
+                && !(input.isReadOnly() && bucket.isDirty())
                 && !groupCommit.isGathering(System.nanoTime())
                 && !mailbox.hasSetAside();
     }

@@ -150,6 +150,9 @@ final class Subscription implements Reading<SubscribeFrame>, ScanSink {
             return true;
         }
         hasSent = true;
+        if (hasSentCaughtUp) {
+            subscriptions.onLiveEvent();
+        }
         return Objects.requireNonNull(output).accept(shown);
     }
 

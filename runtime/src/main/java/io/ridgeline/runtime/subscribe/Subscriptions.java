@@ -127,6 +127,11 @@ public final class Subscriptions {
         notifier(partition).add(partition.stream(), call);
     }
 
+    /// Notes that a subscription has sent a new event.
+    void onLiveEvent() {
+        context.time().waiters().announceSubscriber();
+    }
+
     /// Closes a subscription, if it was opened.
     void unregister(Subscription call, List<ScanLane> lanes) {
         for (ScanLane each : lanes) {

@@ -1,5 +1,6 @@
 package io.ridgeline.runtime.time;
 
+import io.ridgeline.engine.message.NodeMessage;
 import io.ridgeline.runtime.thread.TimerThread;
 import io.ridgeline.spi.PartitionId;
 import java.time.Duration;
@@ -20,11 +21,14 @@ public final class ClosedTimeWaiters {
     /// The time for which a reader's report of stalled partitions counts.
     private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+    private static final long ANNOUNCE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     private final SharedClock clock;
     private final TimerThread timer;
     private final Set<Runnable> waiting = ConcurrentHashMap.newKeySet();
     private final Map<PartitionId, Long> stalledAt = new ConcurrentHashMap<>();
     private final AtomicBoolean isWakeScheduled = new AtomicBoolean();
+    private volatile long announcedAt = System.nanoTime() - ANNOUNCE_NANOS;
     private volatile LongConsumer shards = _ -> {};
 
     // Guarded by this.
@@ -69,6 +73,16 @@ public final class ClosedTimeWaiters {
         if (!isRepeatScheduled) {
             isRepeatScheduled = true;
             timer.schedule(REPEAT_AFTER, this::repeat);
+        }
+    }
+
+    /// Asks the coordinators to tell this node of commits at once, for a subscriber that needs no
+    /// closed times. Call it for each new event.
+    public void announceSubscriber() {
+        long now = System.nanoTime();
+        if (now - announcedAt >= ANNOUNCE_NANOS) {
+            announcedAt = now;
+            shards.accept(NodeMessage.CloseRequest.NO_TIME);
         }
     }
 

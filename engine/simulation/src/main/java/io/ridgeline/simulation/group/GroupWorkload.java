@@ -246,7 +246,8 @@ public final class GroupWorkload {
             case 0 -> member.kill(random.chance(0.5));
             case 1 -> member.close();
             case 2 -> member.giveUp();
-            default -> member.freeze(random.between(SECOND, 12 * SECOND));
+            case 3 -> member.freeze(random.between(SECOND, 12 * SECOND));
+            default -> member.freezeInNextBatch(random.between(6 * SECOND, 12 * SECOND));
         }
     }
 

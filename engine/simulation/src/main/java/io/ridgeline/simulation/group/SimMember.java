@@ -25,6 +25,7 @@ final class SimMember {
     private @Nullable SimSession session;
     private long previous;
     private long frozenUntil;
+    private long nextFreezeNanos;
     private int node;
     private int running;
     private int slowness = 1;
@@ -119,6 +120,11 @@ final class SimMember {
     /// Stops the process for a while. Its handlers then go on as if nothing had happened.
     void freeze(long nanos) {
         frozenUntil = queue.now() + nanos;
+    }
+
+    /// Stops the process while it handles a batch, which a freeze at a random time seldom meets.
+    void freezeInNextBatch(long nanos) {
+        nextFreezeNanos = nanos;
     }
 
     /// Makes its handlers take several times as long.
@@ -226,6 +232,10 @@ final class SimMember {
         run(() -> {
             if (!isClosing) {
                 running++;
+                if (nextFreezeNanos > 0 && groups.hasFaults()) {
+                    freeze(nextFreezeNanos);
+                    nextFreezeNanos = 0;
+                }
                 queue.after(
                         slowness * application.nanos.applyAsLong(events),
                         () -> run(() -> handle(call, batch, events)));

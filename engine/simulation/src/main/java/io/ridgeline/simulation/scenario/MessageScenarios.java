@@ -90,6 +90,11 @@ final class MessageScenarios {
                         new Scenario.Setup(3),
                         MessageScenarios::staleRead),
                 scenario(
+                        "H10: a read at the last follower of a deposed coordinator",
+                        "WITNESS_NEEDS_QUORUM",
+                        new Scenario.Setup(5),
+                        MessageScenarios::staleForwardedRead),
+                scenario(
                         "H10: a read before the epoch start is confirmed",
                         "READ_AFTER_EPOCH_START",
                         new Scenario.Setup(5),
@@ -392,6 +397,23 @@ final class MessageScenarios {
         driver.await("second coordinator", 10, () -> driver.coordinates(b));
         driver.appendAcknowledged(b);
         driver.read(a);
+        driver.run(3);
+    }
+
+    /// A and E are cut off together, and do not know yet that B has taken over. The two are no
+    /// quorum, so E's read must not be answered.
+    private static void staleForwardedRead(ScenarioDriver driver) {
+        SimNode[] n = startFive(driver, 1);
+        driver.appendAcknowledged(n[0]);
+        driver.run(0.5);
+        for (int i = 1; i < 4; i++) {
+            driver.cutBoth(n[0], n[i]);
+            driver.cutBoth(n[4], n[i]);
+        }
+        driver.forceTakeover(n[1]);
+        driver.await("second coordinator", 10, () -> driver.coordinates(n[1]));
+        driver.appendAcknowledged(n[1]);
+        driver.read(n[4]);
         driver.run(3);
     }
 

@@ -18,8 +18,11 @@ import org.jspecify.annotations.Nullable;
 /// Its driver passes inputs, and then calls [#step] for as long as that asks for it, and again
 /// after [#nanosUntilStep].
 public final class Dispatcher {
-    /// The time between two reports with news. It delays callers that wait for the group.
+    /// The time between two reports with news, unless a caller waits for the group.
     private static final long NEWS_NANOS = 10_000_000;
+
+    /// The time for which a caller counts as waiting. It asks again before that ends.
+    private static final long AWAITED_NANOS = 1_500_000_000;
 
     /// The time after which a report counts as lost.
     private static final long RESEND_NANOS = 250_000_000;
@@ -164,6 +167,10 @@ public final class Dispatcher {
     private long confirmed;
     private boolean isAnswered;
     private boolean isUrgent = true;
+    private long awaitedUntilNanos;
+
+    /// The time at which events arrived in the empty queue; empty once the member has answered.
+    private OptionalLong busySinceNanos = OptionalLong.empty();
 
     // The last positions that the member was told.
     private final boolean storesRanges;
@@ -187,6 +194,7 @@ public final class Dispatcher {
         positionsAtNanos = nowNanos - POSITIONS_NANOS;
         isByEvent = settings.isByEvent();
         leaseEndNanos = nowNanos;
+        awaitedUntilNanos = nowNanos;
         heardAtNanos = nowNanos;
     }
 
@@ -198,6 +206,11 @@ public final class Dispatcher {
     /// A feed may have further events.
     public void onEvents() {
         mayHaveEvents = true;
+    }
+
+    /// A caller waits for the group, so progress is reported without delay for a while.
+    public void onAwaited(long nowNanos) {
+        awaitedUntilNanos = nowNanos + AWAITED_NANOS;
     }
 
     /// Takes the answer to a batch.
@@ -218,6 +231,7 @@ public final class Dispatcher {
         } else if (handled < 0 || handled > sent.events().size() - (failure == null ? 0 : 1)) {
             end(Ending.INVALID_ANSWER);
         } else {
+            busySinceNanos = OptionalLong.empty();
             batchEvents = nextBatchEvents > 0 ? nextBatchEvents : batchEvents;
             ranges.onAnswer(batch, sent.events(), handled, failure, nowNanos);
             // Parking a stream can end a catch-up that the ranges have waited for.
@@ -337,13 +351,18 @@ public final class Dispatcher {
         }
         boolean hasRead = false;
         if (!isLeaving) {
-            // The member should not wait for the read. New events are sent in the next step.
+            // A busy member should not wait for the read. It gets new events in the next step.
             sendBatches(nowNanos);
             mayHaveEvents |= ranges.wake();
             if (mayHaveEvents) {
                 long before = queuedBytes();
                 mayHaveEvents = ranges.read();
                 hasRead = queuedBytes() > before;
+                if (hasRead && before == 0) {
+                    busySinceNanos = OptionalLong.of(nowNanos);
+                    sendBatches(nowNanos);
+                    hasRead = false;
+                }
             }
             ranges.releaseDrained();
             if (nanosUntilPositions(nowNanos) <= 0) {
@@ -365,9 +384,15 @@ public final class Dispatcher {
     }
 
     private long nanosUntilPositions(long nowNanos) {
-        return storesRanges && ranges.changes() != positionsChanges
-                ? positionsAtNanos + POSITIONS_NANOS - nowNanos
-                : Long.MAX_VALUE;
+        if (!storesRanges || ranges.changes() == positionsChanges) {
+            return Long.MAX_VALUE;
+        }
+        // A read model serves no query until it has heard that it has caught up.
+        boolean endsCatchUp =
+                !mayHaveEvents
+                        && queuedBytes() == 0
+                        && !positions.stream().allMatch(RangePosition::isCaughtUp);
+        return endsCatchUp ? 0 : positionsAtNanos + POSITIONS_NANOS - nowNanos;
     }
 
     /// @return whether a range has a goal to read up to
@@ -400,9 +425,14 @@ public final class Dispatcher {
         if (isUrgent) {
             return 0;
         }
-        boolean hasNews = isAnswered && ranges.changes() != reportedChanges;
-        long pause = hasNews ? NEWS_NANOS : isAnswered ? GroupTimings.REPORT_NANOS : RESEND_NANOS;
-        return reportedAtNanos + pause - nowNanos;
+        if (!isAnswered || ranges.changes() == reportedChanges) {
+            long pause = isAnswered ? GroupTimings.REPORT_NANOS : RESEND_NANOS;
+            return reportedAtNanos + pause - nowNanos;
+        }
+        // A report just before the member's answer would delay the one that tells of it.
+        long untilAnswer = busySinceNanos.orElse(nowNanos - NEWS_NANOS) + NEWS_NANOS - nowNanos;
+        boolean isAwaited = awaitedUntilNanos - nowNanos > 0;
+        return Math.max(untilAnswer, isAwaited ? 0 : reportedAtNanos + NEWS_NANOS - nowNanos);
     }
 
     private void report(long nowNanos) {

@@ -38,7 +38,10 @@ import java.util.function.Supplier;
 /// events cost an append nothing. It also counts the [removals][RemovalCounter] among them.
 /// Thread-safe.
 public final class NewEventWatcher {
-    /// The pause after a scan that has woken somebody, and after one that has not.
+    /// After a scan of more transactions, a pause lets the next ones gather.
+    private static final int LIGHT_TRANSACTIONS_MAX = 2;
+
+    /// The pause after a scan, if one has lately woken somebody, and if none has.
     private static final Duration BUSY_PAUSE = Duration.ofMillis(1);
 
     private static final Duration QUIET_PAUSE = Duration.ofMillis(20);
@@ -74,6 +77,7 @@ public final class NewEventWatcher {
     private final Set<Watch> due = new HashSet<>();
     private SelectionIndex<Watch> index = new SelectionIndex<>(List.of(), watch -> watch.selection);
     private long wokeAtNanos;
+    private int scannedTransactions;
     private boolean hasClientEvents;
 
     private record Place(Phase phase, long sequence) {}
@@ -175,6 +179,7 @@ public final class NewEventWatcher {
         }
         List<PartitionId> partitions = List.copyOf(changed);
         partitions.forEach(changed::remove);
+        scannedTransactions = 0;
         try {
             scan(() -> {
                 LocalPartitions all = reads.scope().partitions();
@@ -182,7 +187,9 @@ public final class NewEventWatcher {
             });
         } finally {
             boolean isBusy = System.nanoTime() - wokeAtNanos < TimeUnit.SECONDS.toNanos(1);
-            timer.schedule(isBusy ? BUSY_PAUSE : QUIET_PAUSE, this::scanChanged);
+            Duration pause =
+                    scannedTransactions > LIGHT_TRANSACTIONS_MAX ? BUSY_PAUSE : Duration.ZERO;
+            timer.schedule(isBusy ? pause : QUIET_PAUSE, this::scanChanged);
         }
     }
 
@@ -249,6 +256,7 @@ public final class NewEventWatcher {
             List<Entry> page =
                     ConfirmedLog.of(partition, state)
                             .transactions(next, Direction.FORWARD, PAGE_BYTES);
+            scannedTransactions += page.size();
             page.forEach(entry -> match(entry.transaction()));
             next = page.getLast().transaction().lastSequence() + 1;
         }

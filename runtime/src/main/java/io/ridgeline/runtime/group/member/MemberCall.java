@@ -55,6 +55,7 @@ public final class MemberCall {
     private final AtomicInteger work = new AtomicInteger();
     private final long startedNanos = System.nanoTime();
     private volatile Executor executor;
+    private volatile String group = "";
     private volatile long heardAtNanos = startedNanos;
     private volatile long waitsSinceNanos = startedNanos;
     private final AtomicInteger messagesToRequest = new AtomicInteger(MESSAGES_AHEAD);
@@ -128,6 +129,7 @@ public final class MemberCall {
 
     private void join(ConsumeRequest.Join join) {
         hasJoin = true;
+        group = join.getGroup();
         MemberSession.requireValid(join);
         CompletableFuture<?> _ =
                 admit.apply(join)
@@ -189,6 +191,17 @@ public final class MemberCall {
     void onEvents() {
         if (!hasEvents.getAndSet(true)) {
             wake();
+        }
+    }
+
+    /// Notes that a caller waits for a group, which may be that of this member.
+    void onAwaited(String name) {
+        if (group.equals(name)) {
+            submit(() -> {
+                if (session != null) {
+                    session.dispatcher().onAwaited(System.nanoTime());
+                }
+            });
         }
     }
 

@@ -10,6 +10,7 @@ import io.ridgeline.runtime.group.feed.GroupSelection;
 import io.ridgeline.runtime.refusal.Refusal;
 import java.security.SecureRandom;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -19,10 +20,14 @@ import java.util.function.Function;
 /// The members that are connected to this node. Thread-safe.
 public final class Members {
     private static final long LEAVE_MILLIS = 1_000;
+    private static final int AWAITED_MAX = 1_000;
 
     private final Map<Long, MemberCall> bySession = new ConcurrentHashMap<>();
     private final SecureRandom random = new SecureRandom();
     private volatile boolean isStopping;
+
+    /// The groups whose members have heard of a waiting caller since the last [#stepOverdue].
+    private final Set<String> awaited = ConcurrentHashMap.newKeySet();
 
     /// The group that a member may join.
     public record Admission(long groupId, GroupStatus status) {}
@@ -87,9 +92,17 @@ public final class Members {
         }
     }
 
+    /// Has the members of a group report their progress at once, because a caller waits for it.
+    public void onAwaited(String group) {
+        if (awaited.size() < AWAITED_MAX && awaited.add(group)) {
+            bySession.values().forEach(member -> member.onAwaited(group));
+        }
+    }
+
     /// Keeps the leases of the members that wait for a thread. Call it every
     /// [MemberCall#STEP_DELAY_MAX].
     public void stepOverdue(Executor threads) {
+        awaited.clear();
         bySession.values().forEach(member -> member.stepIfOverdue(threads));
     }
 
