@@ -1,11 +1,15 @@
 package io.ridgeline.client.projection;
 
+import java.util.Optional;
+import java.util.function.Predicate;
 import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.internal.Loggers;
 import java.io.Flushable;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -63,6 +67,17 @@ final class Database {
                         }
                     }
                 });
+    }
+
+    /// Runs a [SingleTripQuery] in the schema of the version.
+    <T extends @Nullable Object> Optional<List<T>> queryAtOnce(
+            Predicate<List<PositionTables.Row>> isOutdated,
+            String query,
+            Tables.RowMapper<T> mapper,
+            @Nullable Object[] arguments)
+            throws Exception {
+        return transactions.run((connection, pending) ->
+                SingleTripQuery.run(connection, schema(), isUtc, isOutdated, query, mapper, arguments));
     }
 
     /// The outcome of the transaction stands, so a failure only costs the connection.

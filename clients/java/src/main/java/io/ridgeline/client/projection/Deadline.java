@@ -28,11 +28,15 @@ final class Deadline {
         return left.compareTo(Duration.ofMillis(1)) < 0 ? Duration.ofMillis(1) : left;
     }
 
+    boolean isOver() {
+        return Duration.ofNanos(System.nanoTime() - beganNanos).compareTo(timeout) >= 0;
+    }
+
     /// Sleeps for a moment, and longer each time.
     ///
     /// @return false if the time is over
     boolean pause() {
-        if (Duration.ofNanos(System.nanoTime() - beganNanos).compareTo(timeout) >= 0) {
+        if (isOver()) {
             return false;
         }
         try {

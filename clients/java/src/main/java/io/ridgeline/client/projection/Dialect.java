@@ -16,10 +16,9 @@ enum Dialect {
         @Override
         Restore enter(Tables sql, String schema, Duration idleMax, boolean isUtc)
                 throws SQLException {
-            // The schemas after the first one have the types and functions of extensions.
             sql.query(
-                    "SELECT set_config('search_path', concat_ws(', ', ?::text, nullif(current_setting('search_path'), '')), true)"
-                            + (isUtc ? ", set_config('TimeZone', 'UTC', true)" : "")
+                    "SELECT "
+                            + postgresSettings(isUtc)
                             + (idleMax.isZero()
                                     ? ""
                                     : ", set_config('idle_in_transaction_session_timeout', '"
@@ -167,6 +166,14 @@ enum Dialect {
     /// @param isUtc whether it gets the time zone UTC, except in MariaDB
     abstract Restore enter(Tables sql, String schema, Duration idleMax, boolean isUtc)
             throws SQLException;
+
+    /// {@return the expressions with which a transaction of PostgreSQL enters the schema of their
+    /// parameter}
+    static String postgresSettings(boolean isUtc) {
+        // The schemas after the first one have the types and functions of extensions.
+        return "set_config('search_path', concat_ws(', ', ?::text, nullif(current_setting('search_path'), '')), true)"
+                + (isUtc ? ", set_config('TimeZone', 'UTC', true)" : "");
+    }
 
     /// Removes the limit of [#enter] once its transaction has ended. An instance can freeze just
     /// before the commit, too.

@@ -40,7 +40,7 @@ public final class Fold<S> extends ReadModel {
     /// @param partitionKey the partition key of the stream; empty if it is the stream's name
     public Optional<S> get(String stream, String partitionKey) {
         StreamId id = new StreamId(stream, partitionKey.isEmpty() ? stream : partitionKey);
-        return read(sql -> handler.find(id, sql));
+        return handler.find(id, this);
     }
 
     /// {@return the streams that have no state, because some of their events are missing}

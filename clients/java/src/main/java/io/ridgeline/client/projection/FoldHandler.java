@@ -326,8 +326,8 @@ final class FoldHandler<S, E> implements Definition.Handler {
         return json.read(text.getBytes(StandardCharsets.UTF_8), stateClass);
     }
 
-    Optional<S> find(StreamId id, Tables sql) throws SQLException {
-        return sql
+    Optional<S> find(StreamId id, ReadModel model) {
+        return model
                 .query(
                         "SELECT state FROM states WHERE id = ?",
                         row -> decode(row.getString(1)),

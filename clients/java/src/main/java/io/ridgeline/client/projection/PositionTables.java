@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class PositionTables {
     static final String RANGES = "ridgeline_ranges";
 
+    static final String COUNTS = "range_index, generation, writes";
     private static final String STREAMS = "ridgeline_overtakes";
     private static final String SELECT =
             "SELECT range_index, generation, writes, ordinal, highest_ordinal, phase, seen FROM "
@@ -162,17 +163,13 @@ final class PositionTables {
 
     /// {@return the generation and the writes of all ranges, without their other columns}
     static List<Row> readCounts(Tables sql) throws SQLException {
-        return sql.query(
-                "SELECT range_index, generation, writes FROM " + RANGES,
-                row ->
-                        new Row(
-                                row.getInt(1),
-                                row.getLong(2),
-                                row.getLong(3),
-                                -1,
-                                -1,
-                                Phase.BUILDING,
-                                ""));
+        return sql.query("SELECT " + COUNTS + " FROM " + RANGES, PositionTables::countsOf);
+    }
+
+    /// Maps the columns [#COUNTS]. It asks for them by name, since PostgreSQL's driver confuses the
+    /// columns of joined statements if `prepareThreshold` is −1.
+    static Row countsOf(ResultSet row) throws SQLException {
+        return new Row(row.getInt("range_index"), row.getLong("generation"), row.getLong("writes"), -1, -1, Phase.BUILDING, "");
     }
 
     /// {@return some rows by their index} All callers lock them in that order.

@@ -1,5 +1,7 @@
 package io.ridgeline.client.projection;
 
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.Position;
 import io.ridgeline.client.RidgelineClient;
@@ -13,6 +15,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
@@ -42,9 +45,14 @@ public sealed class ReadModel implements AutoCloseable permits Fold {
     /// A reader that fails this often right after a statement has succeeded has a mistake.
     private static final int READER_FAILURES_MAX = 3;
 
+    /// If this many queries in a row work only in separate steps, the driver or a pooler cannot take
+    /// a [SingleTripQuery]. It is more than the queries that one outage interrupts.
+    private static final int DETOURS_MAX = 1_000;
+
     private final RidgelineClient client;
     private final Definition definition;
     private final Database database;
+    private final AtomicInteger detours = new AtomicInteger();
 
     /// Null before the first start.
     private volatile @Nullable Supervisor supervisor;
@@ -143,7 +151,15 @@ public sealed class ReadModel implements AutoCloseable permits Fold {
         awaitReady(new Deadline(timeout));
     }
 
+    private boolean isReady() {
+        Supervisor current = supervisor;
+        return current != null && current.isReady();
+    }
+
     private void awaitReady(Deadline deadline) {
+        if (isReady()) {
+            return;
+        }
         for (ProjectionStatus status = status(); !status.isReady(); status = status()) {
             ProjectionException problem = status.problem().orElse(null);
             if (problem != null && status.state() == ProjectionStatus.State.STOPPED) {
@@ -184,8 +200,8 @@ public sealed class ReadModel implements AutoCloseable permits Fold {
         do {
             awaitReady(deadline);
             try {
-                client.group(group()).await(write, deadline.left());
                 Supervisor current = Objects.requireNonNull(supervisor);
+                current.awaitWrite(write, deadline);
                 if (!write.equals(Position.START)) {
                     current.noticeSkips();
                 } else if (!current.awaitSkips(deadline)) {
@@ -201,7 +217,7 @@ public sealed class ReadModel implements AutoCloseable permits Fold {
                         e.code(), definition + state + ": " + e.getMessage() + parkedError(e), e);
             }
             // The tables may have been restored meanwhile.
-        } while (!status().isReady());
+        } while (!isReady());
         return this;
     }
 
@@ -233,7 +249,32 @@ public sealed class ReadModel implements AutoCloseable permits Fold {
     /// @param <T> the type of a row
     public <T extends @Nullable Object> List<T> query(
             String sql, Tables.RowMapper<T> mapper, @Nullable Object... arguments) {
-        return read(tables -> tables.query(sql, mapper, arguments));
+        Deadline deadline = new Deadline(definition.timeout());
+        awaitReady(deadline);
+        boolean triesAtOnce =
+                detours.get() < DETOURS_MAX && SingleTripQuery.suits(database.dialect(), sql);
+        Exception failure = null;
+        try {
+            Optional<List<T>> rows =
+                    triesAtOnce
+                            ? database.queryAtOnce(isOutdated(), sql, mapper, arguments)
+                            : Optional.empty();
+            if (rows.isPresent()) {
+                detours.set(0);
+                return rows.get();
+            }
+        } catch (Exception e) {
+            failure = e;
+        }
+        if (failure instanceof SQLException && deadline.isOver()) {
+            throw cannotRead(SqlFailures.mayPass(failure), failure);
+        }
+        // The separate steps of a read tell the causes of a failure apart.
+        List<T> rows = read(tables -> tables.query(sql, mapper, arguments), deadline);
+        if (failure != null) {
+            detours.incrementAndGet();
+        }
+        return rows;
     }
 
     /// Reads the tables of this version in a new transaction. In Spring Boot and Quarkus,
@@ -244,20 +285,33 @@ public sealed class ReadModel implements AutoCloseable permits Fold {
     /// @param <T> the result
     /// @return the result of the reader. Its unchecked exceptions are passed on to the caller
     public <T extends @Nullable Object> T read(Reader<T> reader) {
-        Deadline deadline = new Deadline(definition.timeout());
+        return read(reader, new Deadline(definition.timeout()));
+    }
+
+    private Predicate<List<PositionTables.Row>> isOutdated() {
+        return Objects.requireNonNull(supervisor).isOutdated();
+    }
+
+    private ProjectionException cannotRead(boolean mayPass, Exception cause) {
+        return new ProjectionException(
+                mayPass ? ErrorCode.UNAVAILABLE : ErrorCode.INVALID_REQUEST,
+                "cannot read %s: %s".formatted(definition, SqlFailures.describe(cause)),
+                cause);
+    }
+
+    private <T extends @Nullable Object> T read(Reader<T> reader, Deadline deadline) {
         int readerFailures = 0;
         while (true) {
             awaitReady(deadline);
-            Database.Work<Boolean> isOutdated = Objects.requireNonNull(supervisor).isOutdated();
+            Predicate<List<PositionTables.Row>> isOutdated = isOutdated();
             AtomicBoolean isChecked = new AtomicBoolean();
             try {
                 return database.inside(
                         false,
                         sql -> {
-                            if (isOutdated.run(sql)) {
-                                throw new SQLRecoverableException(
-                                        "its database was emptied or restored");
-                            }
+                            if (isOutdated.test(PositionTables.readCounts(sql))) {
+ throw new SQLRecoverableException("its database was emptied or restored");
+}
                             isChecked.set(true);
                             return reader.read(sql);
                         });
@@ -272,10 +326,7 @@ public sealed class ReadModel implements AutoCloseable permits Fold {
                 if (!mayPass && e instanceof RuntimeException own) {
                     throw own;
                 } else if (!mayPass || !deadline.pause()) {
-                    throw new ProjectionException(
-                            mayPass ? ErrorCode.UNAVAILABLE : ErrorCode.INVALID_REQUEST,
-                            "cannot read %s: %s".formatted(definition, SqlFailures.describe(e)),
-                            e);
+                    throw cannotRead(mayPass, e);
                 }
             }
         }

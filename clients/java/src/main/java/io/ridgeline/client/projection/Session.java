@@ -51,6 +51,7 @@ final class Session implements RangeHandler {
     private final SkipCheck skips;
     private final Listener listener;
     private final CompletableFuture<GroupMember> member = new CompletableFuture<>();
+    private final OwnCommits commits = new OwnCommits();
     private volatile List<Range> progress = List.of();
     private volatile @Nullable Throwable reasonToLeave;
 
@@ -111,6 +112,10 @@ final class Session implements RangeHandler {
     /// {@return the reason why its member is trying to join; empty while it is in the group}
     Optional<RidgelineException> problem() {
         return member.join().problem();
+    }
+
+    OwnCommits commits() {
+        return commits;
     }
 
     /// Lets the running transaction finish, and leaves the group.
@@ -191,6 +196,9 @@ final class Session implements RangeHandler {
         hasBegunHandlers = false;
         try {
             onCommitted(database.inside(true, sql -> apply(sql, events, isReplay)));
+            if (!definition.isByStream()) {
+                commits.add(Objects.requireNonNull(cluster), events);
+            }
             return true;
         } catch (Exception | Error e) {
             if (SqlFailures.isConflict(e) && events.size() > 1) {

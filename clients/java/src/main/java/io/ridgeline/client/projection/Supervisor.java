@@ -83,8 +83,11 @@ final class Supervisor implements Session.Listener, FreshStartListener {
 
     private final Lock stepping = new ReentrantLock();
 
-    // Guarded by the lock.
-    private @Nullable Session session;
+    /// Whether the group has lost events, in its latest status.
+    private volatile boolean hasGap;
+
+    // Changed under the lock.
+    private volatile @Nullable Session session;
 
     /// That of the last session.
     private @Nullable Binding binding;
@@ -280,7 +283,7 @@ final class Supervisor implements Session.Listener, FreshStartListener {
 
     private void checkSkips(GroupStatus group) throws Exception {
         long count = group.clusterSkippedEvents();
-        reportedSkips = count;
+        note(group);
         if (!skips.hasChecked(count)) {
             skips.run(count, facts());
             readStored();
@@ -357,9 +360,29 @@ final class Supervisor implements Session.Listener, FreshStartListener {
         }
         skipsAskedAtNanos = System.nanoTime();
         try {
-            reportedSkips = client.groups().status(definition.group()).clusterSkippedEvents();
+            note(client.groups().status(definition.group()));
         } catch (RidgelineException e) {
             LOG.log(System.Logger.Level.DEBUG, definition + " cannot check its group", e);
+        }
+    }
+
+    private void note(GroupStatus group) {
+        reportedSkips = group.clusterSkippedEvents();
+        hasGap = !group.gap().isEmpty();
+    }
+
+    /// Waits until the tables include a write. It asks the group unless this instance commits it.
+    void awaitWrite(Position write, Deadline deadline) {
+        Session current = session;
+        if (current != null && current.commits().await(write, deadline)) {
+            noticeSkips();
+            if (!hasGap) {
+                return;
+            }
+        }
+        client.group(definition.group()).await(write, deadline.left());
+        if (current != null) {
+            current.commits().onHandled(write);
         }
     }
 
@@ -526,16 +549,14 @@ final class Supervisor implements Session.Listener, FreshStartListener {
 
     /// {@return a test for whether a transaction that begins after this call has older tables than
     /// this instance has seen} After a failover, a query can be the first to reach the new server.
-    Database.Work<Boolean> isOutdated() {
+    Predicate<List<Row>> isOutdated() {
         Predicate<Row> isRestored = known.isRestored();
         // Readiness ends before the known rows are forgotten.
         boolean wasReady = isReady;
-        return sql -> {
-            List<Row> rows = PositionTables.readCounts(sql);
-            return !wasReady
-                    || rows.size() < definition.rangeCount()
-                    || rows.stream().anyMatch(isRestored);
-        };
+        return rows ->
+                !wasReady
+                        || rows.size() < definition.rangeCount()
+                        || rows.stream().anyMatch(isRestored);
     }
 
     private void endSessionIfOver() {
@@ -628,6 +649,11 @@ final class Supervisor implements Session.Listener, FreshStartListener {
     @Override
     public void onNews() {
         news.release();
+    }
+
+    /// {@return whether the [#status] is ready, without the cost of its warnings}
+    boolean isReady() {
+        return isReady && !isClosed && stop == null;
     }
 
     /// Does not block.

@@ -76,13 +76,18 @@ public final class Tables {
         try (PreparedStatement statement = prepare(sql)) {
             bind(statement, arguments);
             try (ResultSet row = statement.executeQuery()) {
-                List<T> rows = new ArrayList<>();
-                while (row.next()) {
-                    rows.add(mapper.map(row));
-                }
-                return rows;
+                return map(row, mapper);
             }
         }
+    }
+
+    static <T extends @Nullable Object> List<T> map(ResultSet row, RowMapper<T> mapper)
+            throws SQLException {
+        List<T> rows = new ArrayList<>();
+        while (row.next()) {
+            rows.add(mapper.map(row));
+        }
+        return rows;
     }
 
     /// {@return the connection of the transaction} Do not commit, roll back or close it.
@@ -155,7 +160,7 @@ public final class Tables {
         }
     }
 
-    private void bind(PreparedStatement statement, @Nullable Object[] arguments)
+    static void bind(PreparedStatement statement, @Nullable Object[] arguments)
             throws SQLException {
         statement.clearParameters();
         for (int i = 0; i < arguments.length; i++) {
