@@ -64,6 +64,13 @@ final class AggregateStates<S> {
         return new Aggregate<>(state, history.lastVersion());
     }
 
+    /// {@return the state in the cache, which may lack the newest events; null if it cannot be used
+    /// without a read}
+    @Nullable KnownAggregate<S> cached(Source.OneStream source) {
+        KnownAggregate<S> cached = cache.get(source);
+        return cached != null && isConfirmed(cached) ? cached : null;
+    }
+
     /// {@return a state that may lack the newest events} The conditions of an append find that out.
     KnownAggregate<S> recent(Source.OneStream source) {
         KnownAggregate<S> cached = cache.get(source);

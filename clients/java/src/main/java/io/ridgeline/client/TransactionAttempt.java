@@ -26,6 +26,7 @@ final class TransactionAttempt {
     private final Map<Source.OneStream, KnownAggregate.Revision> revisions = new HashMap<>();
     private final Map<List<Object>, Loaded<?>> loaded = new LinkedHashMap<>();
     private final List<BooleanSupplier> areUnchanged = new ArrayList<>();
+    private final boolean usesCaches;
     private final List<NewEvent> events = new ArrayList<>();
 
     /// By stream and name. The last change of a timer counts.
@@ -48,14 +49,21 @@ final class TransactionAttempt {
         final Aggregates<S> aggregates;
         final Source.OneStream source;
         final KnownAggregate<S> seen;
+        final boolean isFromCache;
         S state;
         int appliedEvents;
 
         Loaded(Aggregates<S> aggregates, Source.OneStream source) {
             this.aggregates = aggregates;
             this.source = source;
-            seen = aggregates.states().load(source);
+            KnownAggregate<S> cached = usesCaches ? aggregates.states().cached(source) : null;
+            isFromCache = cached != null;
+            seen = cached != null ? cached : aggregates.states().load(source);
             state = seen.state();
+        }
+
+        boolean isLatest() {
+            return aggregates.states().latest(source, seen).hasSameEvents(seen);
         }
 
         S state() {
@@ -87,11 +95,14 @@ final class TransactionAttempt {
     }
 
     /// @param metadata that of the provider and the cause
+    /// @param usesCaches whether cached states are taken without a check
     TransactionAttempt(
             EventCalls client,
             @Nullable CommandId id,
             TransactionTurns turns,
-            AddedMetadata metadata) {
+            AddedMetadata metadata,
+            boolean usesCaches) {
+        this.usesCaches = usesCaches;
         this.id = id;
         this.client = client;
         this.turns = turns;
@@ -151,7 +162,7 @@ final class TransactionAttempt {
         Loaded<S> aggregate = new Loaded<>(aggregates, source);
         KnownAggregate<S> seen = aggregate.seen;
         loaded.put(name, aggregate);
-        areUnchanged.add(() -> aggregates.states().latest(source, seen).hasSameEvents(seen));
+        areUnchanged.add(aggregate::isLatest);
         if (nextVersions.putIfAbsent(stream, seen.version() + 1) == null) {
             revisions.put(stream, seen.revision());
             part.stream(stream.stream()).expect(Expect.version(seen.version()));
@@ -224,8 +235,25 @@ final class TransactionAttempt {
 
     /// {@return whether all loaded states were the latest at one moment}
     boolean isConsistent() {
-        return areUnchanged.size() < 2
+        return (areUnchanged.size() < 2
+                        && loaded.values().stream().noneMatch(each -> each.isFromCache))
                 || areUnchanged.stream().allMatch(BooleanSupplier::getAsBoolean);
+    }
+
+    /// {@return whether a state from a cache is outdated in a way that the commit might not notice}
+    /// Nodes check for erasures, trims and skips only in the stream of a key's first event, and
+    /// only for the state that was loaded first.
+    boolean hasOutdatedState() {
+        Map<String, Source.OneStream> checked = new HashMap<>();
+        events.forEach(event -> checked.putIfAbsent(event.stream.partitionKey(), event.stream));
+        for (Loaded<?> each : loaded.values()) {
+            Source.OneStream stream = each.source.withEffectiveKey();
+            boolean isChecked = checked.remove(stream.partitionKey(), stream);
+            if (each.isFromCache && !isChecked && !each.isLatest()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /// Sends the events and timers. Call it once.

@@ -30,13 +30,19 @@ final class TransactionRun {
         AddedMetadata metadata = client.metadata().forCommand(AddedMetadata.NONE);
         try (TransactionTurns turns = new TransactionTurns(client.connection().timeout())) {
             int restarts = 0;
+            boolean usesCaches = true;
             for (int count = 1; ; turns.takeAll()) {
-                TransactionAttempt attempt = new TransactionAttempt(client, id, turns, metadata);
+                TransactionAttempt attempt =
+                        new TransactionAttempt(client, id, turns, metadata, usesCaches);
                 RuntimeException refusal = runBody(attempt);
                 if (turns.hasMissed() && restarts++ < RESTARTS_MAX) {
                     continue;
                 }
+                usesCaches = false;
                 if (refusal == null && attempt.firstKey() != null) {
+                    if (attempt.hasOutdatedState()) {
+                        continue;
+                    }
                     try {
                         return commit(attempt);
                     } catch (VersionConflictException | QueryConflictException e) {

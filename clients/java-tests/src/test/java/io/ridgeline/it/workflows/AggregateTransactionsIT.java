@@ -174,6 +174,36 @@ class AggregateTransactionsIT {
         assertThat(balances(prefix + "own")).containsExactly(1);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"stale-", "stale/"})
+    void anOutdatedCacheChangesNoOutcome(String prefix) {
+        String ann = prefix + "ann";
+        String bob = prefix + "bob";
+        deposit(ann, 1);
+        typed.transaction(transfer(ann, bob, 1));
+
+        // By the cache, this would be refused.
+        deposit(ann, 5);
+        typed.transaction(transfer(ann, bob, 2));
+        // By the cache, this would be allowed.
+        deposit(ann, -3);
+        assertThatThrownBy(() -> typed.transaction(transfer(ann, bob, 1))).hasMessage("too little");
+        assertThat(balances(ann, bob)).containsExactly(0, 3);
+
+        deposit(ann, 7);
+        AtomicInteger seen = new AtomicInteger();
+        typed.transaction(tx -> seen.set(tx.load(accounts, ann)));
+        assertThat(seen).hasValue(7);
+
+        // An erasure leaves the version as it is.
+        client.erasures().erase(Erase.stream(ann).underKey(keyOf(ann)));
+        typed.transaction(tx -> {
+            int limit = tx.load(accounts, ann);
+            tx.execute(accounts, bob, balance -> book(balance, limit + 1));
+        });
+        assertThat(balances(bob)).containsExactly(4);
+    }
+
     @Test
     void aRefusalCountsOnlyIfItsStatesExistedTogether() {
         deposit("torn-ann", 5);

@@ -51,7 +51,10 @@ final class RoundTrip {
 
     /// {@return the path of the first difference, and its description; null for none}
     private @Nullable String compare(@Nullable Object value, @Nullable Object copy) {
-        if (value == null) {
+        if (value instanceof String text && text.equals(copy)) {
+            // Most values are texts, which would have to pass all the tests below.
+            return null;
+        } else if (value == null) {
             return copy == null || isEmpty(copy) ? null : " is null, but comes back with a value";
         } else if (copy == null) {
             return isEmpty(value) ? null : " comes back as null";
