@@ -167,6 +167,44 @@ class DatabaseFailureTest {
         }
     }
 
+    /// A sync of entries commits by itself, so it can take effect after the storage has given up.
+    @Test
+    void aSyncThatCommitsWhileItIsRepeatedTakesEffectOnce() throws Exception {
+        Map<String, String> settings = database.newSettings();
+        try (ExecutorService owner = Executors.newSingleThreadExecutor();
+                TcpProxy proxy = new TcpProxy(database);
+                EventStorage storage = TestStorage.open(proxy.route(settings))) {
+            LogBucket bucket = storage.bucket(0);
+            PartitionLog log = bucket.open(P);
+            bucket.sync();
+            TestEntries.append(log, P, 1, "s", 1);
+            Future<?> sync;
+            try (Connection blocker = TestDatabase.connect(settings);
+                    Statement lock = blocker.createStatement()) {
+                blocker.setAutoCommit(false);
+                lock.execute("SELECT FROM " + settings.get("schema") + ".bucket FOR UPDATE");
+                sync = owner.submit(bucket::sync);
+                awaitBlockedSyncs(settings, 1);
+                proxy.cutConnections();
+                awaitBlockedSyncs(settings, 2);
+                blocker.commit();
+            }
+            sync.get(1, TimeUnit.MINUTES);
+            TestEntries.append(log, P, 1, "s", 1);
+            bucket.sync();
+        }
+        assertThat(TestDatabase.query(settings, "SELECT count(*) FROM entry")).isEqualTo("2");
+    }
+
+    private static void awaitBlockedSyncs(Map<String, String> settings, int count) {
+        String blocked =
+                "SELECT count(*) FROM pg_stat_activity"
+                        + " WHERE wait_event_type = 'Lock' AND query LIKE 'WITH counted%'";
+        Awaitility.await()
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> TestDatabase.query(settings, blocked).equals(Integer.toString(count)));
+    }
+
     @Test
     void cutConnectionsAreReplaced() throws Exception {
         requireNothingIsLostBy(_ -> database.cutConnections());

@@ -88,6 +88,11 @@ final class TcpProxy implements AutoCloseable {
     @Override
     public synchronized void close() throws IOException {
         listener.close();
+        cutConnections();
+    }
+
+    /// Ends the open connections. The server notices that only when it uses them.
+    synchronized void cutConnections() throws IOException {
         for (Socket socket : sockets) {
             socket.close();
         }

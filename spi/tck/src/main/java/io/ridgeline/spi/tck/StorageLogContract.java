@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ridgeline.spi.Incarnation;
 import io.ridgeline.spi.NodeId;
+import io.ridgeline.spi.event.Events;
 import io.ridgeline.spi.event.NewEvent;
 import io.ridgeline.spi.event.StreamKey;
 import io.ridgeline.spi.event.Transaction;
@@ -17,6 +18,7 @@ import io.ridgeline.spi.storage.LogPosition;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.UUID;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
@@ -142,6 +144,46 @@ public abstract sealed class StorageLogContract extends StorageFixture permits S
             confirmAll();
             assertThat(log.find("s", TestEntries.id(1))).isPresent();
             assertThat(log.lastVersion(KNOWN)).isEqualTo(1);
+        }
+
+        /// A storage may keep versions, and ranges of unused ids, from one lookup to the next.
+        @Test
+        void agreesWithTheLogThroughAppendsTruncationsAndFormats() {
+            SplittableRandom random = new SplittableRandom(1);
+            List<Entry> expected = new ArrayList<>();
+            for (int step = 0; step < 400; step++) {
+                String stream = "s" + random.nextInt(5);
+                // Mostly rising, with repeats, and some in the upper half of the unsigned range.
+                UUID id = new UUID(random.nextInt(10) == 0 ? -7 : 7, step - random.nextInt(12));
+                List<NewEvent> events = List.of(TestEntries.event(id, stream, 1));
+                List<UUID> ids =
+                        expected.stream()
+                                .map(entry -> entry.transaction().firstEvent())
+                                .map(Events::id)
+                                .toList();
+                long count =
+                        expected.stream()
+                                .filter(it -> it.transaction().firstEvent().stream().equals(stream))
+                                .count();
+                log.prefetch(Transaction.of("k", events));
+                assertThat(log.find("k", id).isPresent()).isEqualTo(ids.contains(id));
+                assertThat(log.lastVersion(new StreamKey("k", stream))).isEqualTo(count - 1);
+                if (!ids.contains(id)) {
+                    expected.add(TestEntries.next(log, P, 1, "k", events));
+                    log.append(expected.getLast());
+                }
+                if (step == 200) {
+                    log.format();
+                    expected.clear();
+                } else if (random.nextInt(3) == 0) {
+                    confirmAll();
+                } else if (random.nextInt(8) == 0) {
+                    bucket.sync();
+                    int kept = (int) log.state().watermark().index();
+                    log.truncateAfter(kept);
+                    expected.subList(kept, expected.size()).clear();
+                }
+            }
         }
 
         private void confirmAll() {

@@ -81,7 +81,7 @@ public final class Database {
         return discarding != null;
     }
 
-    /// Runs a single query, which needs no transaction.
+    /// Runs a single statement, which needs no transaction.
     private <T> T attemptQuery(Work<T> work) throws SQLException {
         if (discarding != null) {
             return attempt(work);
@@ -178,6 +178,21 @@ public final class Database {
                 change.run(connection);
             }
             return true;
+        });
+    }
+
+    /// Runs a single statement that guards itself against taking effect twice, until it succeeds,
+    /// see [#untilDone]. It commits by itself, which saves a round trip.
+    ///
+    /// @param isDone finds out whether an earlier attempt was committed although it seemed to fail.
+    ///   That can happen at any time before the statement has its locks, so it is asked afterwards
+    /// @param statement returns whether its guard has let it take effect
+    /// @return whether any attempt has taken effect
+    public boolean onceInStatement(Work<Boolean> isDone, Work<Boolean> statement) {
+        int[] attempts = new int[1];
+        return query(connection -> {
+            attempts[0]++;
+            return statement.run(connection) || (attempts[0] > 1 && isDone.run(connection));
         });
     }
 

@@ -8,10 +8,12 @@ import io.ridgeline.storage.postgres.sql.SqlBatch;
 import io.ridgeline.storage.postgres.table.LogTable;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /// The changes of a bucket since the last sync. They can be written several times, as the same rows
 /// result.
@@ -35,6 +37,24 @@ final class Changes {
             SELECT * FROM unnest(?::int[], ?::bigint[], ?::bigint[], ?::smallint[], ?::bigint[],
               ?::int[], ?::bytea[])
             """;
+
+    /// Counts a sync, and changes no row unless the [Fence] holds.
+    private static final String COUNT_SYNC =
+            "UPDATE bucket SET syncs = syncs + 1, lineage = ?"
+                    + " WHERE bucket = ? AND run = ? AND syncs = ?";
+
+    private static final String COUNT_AND_INSERT =
+            "WITH counted AS (%s RETURNING 1) %s WHERE EXISTS (SELECT FROM counted)"
+                    .formatted(COUNT_SYNC, INSERT_ENTRIES);
+
+    /// The state in which a sync expects the row of its bucket.
+    ///
+    /// @param timeline is stored with the sync, and not compared
+    record Fence(String timeline, int bucket, long run, long syncs) {
+        private Object[] parameters() {
+            return new Object[] {timeline, bucket, run, syncs};
+        }
+    }
 
     private record Replica(UUID storageId, HardState hardState) {}
 
@@ -77,8 +97,27 @@ final class Changes {
         return !replicas.isEmpty() || dropsLogs();
     }
 
-    /// Adds the statements that write the changes.
-    void addTo(SqlBatch batch, int bucket) throws SQLException {
+    /// {@return whether [#addTo] adds one statement, which needs no transaction around it}
+    boolean isSingleStatement() {
+        return !changesReplicas()
+                && truncations.isEmpty()
+                && !appended.isEmpty()
+                && appended.stream().mapToLong(each -> each.entry().lengthBytes()).sum()
+                        < STATEMENT_BYTES;
+    }
+
+    /// Adds the statements that count the sync and write the changes. The first one changes no row
+    /// unless the fence holds; any others must then be rolled back.
+    void addTo(SqlBatch batch, Fence fence) throws SQLException {
+        if (isSingleStatement()) {
+            batch.add(
+                    COUNT_AND_INSERT,
+                    Stream.of(fence.parameters(), columns(batch, appended))
+                            .flatMap(Arrays::stream)
+                            .toArray());
+            return;
+        }
+        batch.add(COUNT_SYNC, fence.parameters());
         for (PartitionId partition : removed) {
             batch.add("UPDATE replica SET indexed = -1 WHERE partition = ?", partition.value());
             EventPurger.forget(batch, partition);
@@ -100,7 +139,7 @@ final class Changes {
             batch.add(
                     SAVE_REPLICA,
                     partition.value(),
-                    bucket,
+                    fence.bucket(),
                     replica.storageId(),
                     hardState.promisedEpoch(),
                     hardState.promisedTo().node().name(),
@@ -113,12 +152,12 @@ final class Changes {
             for (long bytes = 0; to < appended.size() && bytes < STATEMENT_BYTES; to++) {
                 bytes += appended.get(to).entry().lengthBytes();
             }
-            insert(batch, appended.subList(from, to));
+            batch.add(INSERT_ENTRIES, columns(batch, appended.subList(from, to)));
             from = to;
         }
     }
 
-    private static void insert(SqlBatch batch, List<Appended> rows) throws SQLException {
+    private static Object[] columns(SqlBatch batch, List<Appended> rows) throws SQLException {
         int count = rows.size();
         Integer[] partitions = new Integer[count];
         Long[] indexes = new Long[count];
@@ -137,14 +176,14 @@ final class Changes {
             checksums[i] = entry.originalChecksum();
             encoded[i] = LogTable.bytes(entry);
         }
-        batch.add(
-                INSERT_ENTRIES,
-                batch.array("int4", partitions),
-                batch.array("int8", indexes),
-                batch.array("int8", epochs),
-                batch.array("int2", kinds),
-                batch.array("int8", sequences),
-                batch.array("int4", checksums),
-                batch.array("bytea", encoded));
+        return new Object[] {
+            batch.array("int4", partitions),
+            batch.array("int8", indexes),
+            batch.array("int8", epochs),
+            batch.array("int2", kinds),
+            batch.array("int8", sequences),
+            batch.array("int4", checksums),
+            batch.array("bytea", encoded)
+        };
     }
 }

@@ -57,10 +57,6 @@ public final class PostgresBucket implements LogBucket {
     /// The size of the entries that stay in memory for searches, although their events are written.
     private static final long CACHED_BYTES_MAX = 2 << 20;
 
-    private static final String COUNT_SYNC =
-            "UPDATE bucket SET syncs = syncs + 1, lineage = ?"
-                    + " WHERE bucket = ? AND run = ? AND syncs = ?";
-
     private final int number;
     private final Database database;
     private final NodeId self;
@@ -226,6 +222,7 @@ public final class PostgresBucket implements LogBucket {
             log.removed();
             database.commits().forgetIndexed(partition);
             searches.clear();
+            prefetched.reset();
             changedLogs.remove(log);
             erasingLogs.remove(log);
             confirmedLogs.remove(log);
@@ -333,6 +330,7 @@ public final class PostgresBucket implements LogBucket {
         write.join()
                 .forEach((partition, index) -> {
                     PostgresLog log = Objects.requireNonNull(logs.get(partition));
+                    log.entriesToIndex(index).forEach(prefetched::onStored);
                     log.setIndexed(index);
                     // The others come first next time.
                     confirmedLogs.remove(log);
@@ -395,25 +393,38 @@ public final class PostgresBucket implements LogBucket {
     }
 
     private void write(Changes changes) {
-        database.once(
-                this::isWritten,
-                connection -> {
-                    SqlBatch batch = new SqlBatch(connection);
-                    batch.add(COUNT_SYNC, database.timeline(), number, run, syncs);
-                    changes.addTo(batch, number);
-                    int counted =
-                            changes.dropsLogs()
-                                    ? Database.longRunning(_ -> batch.execute()).run(connection)
-                                    : batch.execute();
-                    if (counted == 0) {
-                        throw new IllegalStateException(
-                                "bucket %d has %d syncs instead of %d"
-                                        .formatted(number, storedSyncs(connection), syncs));
-                    }
-                });
+        if (!changes.isSingleStatement()) {
+            database.once(
+                    this::isWritten,
+                    connection -> {
+                        if (!execute(changes, connection)) {
+                            throw unexpectedSyncs(connection);
+                        }
+                    });
+        } else if (!database.onceInStatement(
+                this::isWritten, connection -> execute(changes, connection))) {
+            throw database.query(this::unexpectedSyncs);
+        }
         syncs++;
         database.commits().setSyncs(number, syncs);
         counter.save(syncs);
+    }
+
+    /// {@return whether the bucket had the expected run and number of syncs}
+    private boolean execute(Changes changes, Connection connection) throws SQLException {
+        SqlBatch batch = new SqlBatch(connection);
+        changes.addTo(batch, new Changes.Fence(database.timeline(), number, run, syncs));
+        int changed =
+                changes.dropsLogs()
+                        ? Database.longRunning(_ -> batch.execute()).run(connection)
+                        : batch.execute();
+        return changed > 0;
+    }
+
+    private IllegalStateException unexpectedSyncs(Connection connection) throws SQLException {
+        return new IllegalStateException(
+                "bucket %d has %d syncs instead of %d"
+                        .formatted(number, storedSyncs(connection), syncs));
     }
 
     private boolean isWritten(Connection connection) throws SQLException {

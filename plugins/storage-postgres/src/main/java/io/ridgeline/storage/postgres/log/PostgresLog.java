@@ -103,6 +103,7 @@ final class PostgresLog implements PartitionLog {
     void load(LogPosition indexed, long sequence, boolean hasTrims) {
         window.reset(indexed.index(), sequence);
         bucket.searches().clear();
+        bucket.prefetched().reset();
         recent.setStoredTrims(hasTrims);
         if (hasTrims) {
             bucket.requestPurge();
@@ -289,6 +290,7 @@ final class PostgresLog implements PartitionLog {
                             return true;
                         });
         if (isWhole) {
+            bucket.prefetched().reset();
             damage.remove(entry.index());
             bucket.requestPurge();
         }
@@ -429,6 +431,11 @@ final class PostgresLog implements PartitionLog {
     /// {@return the size of the entries in memory}
     long recentBytes() {
         return recent.bytes();
+    }
+
+    /// {@return the entries that [#setIndexed] will drop}
+    List<Entry> entriesToIndex(long lastIndex) {
+        return recent.entries(0, lastIndex, Long.MAX_VALUE).entries();
     }
 
     /// Drops entries from memory, since their events are in the table `event` now.

@@ -14,6 +14,7 @@ import io.ridgeline.spi.storage.Search;
 import io.ridgeline.spi.storage.Selection;
 import io.ridgeline.spi.storage.StorageException;
 import io.ridgeline.spi.storage.StorageException.Kind;
+import io.ridgeline.spi.storage.StreamEntries;
 import io.ridgeline.spi.storage.support.KnownDamage;
 import io.ridgeline.spi.storage.support.SearchPlan;
 import io.ridgeline.spi.storage.support.SelectionPlan;
@@ -26,7 +27,7 @@ import io.ridgeline.storage.postgres.search.StreamNameTable;
 import io.ridgeline.storage.postgres.search.TermTable;
 import io.ridgeline.storage.postgres.table.LogTable;
 import io.ridgeline.storage.postgres.table.LogTable.Row;
-import io.ridgeline.storage.postgres.table.LogTable.StreamPlace;
+import io.ridgeline.storage.postgres.table.LogTable.StreamRows;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -102,6 +103,23 @@ record PostgresLogReader(
             } else {
                 add(entry);
             }
+        }
+
+        /// {@return the version at which a read continues after another one} It skips the rest of
+        /// the last entry, which would otherwise be fetched again.
+        long versionAfter(StreamKey stream, long version, Direction direction) {
+            boolean isForward = direction == Direction.FORWARD;
+            Transaction last =
+                    entries.isEmpty() || !entries.getLast().hasEvents()
+                            ? null
+                            : entries.getLast().transaction();
+            int place = last == null ? -1 : last.streams().indexOf(stream);
+            if (last == null || place < 0) {
+                return isForward ? version + 1 : version - 1;
+            }
+            return isForward
+                    ? Math.max(version + 1, last.nextVersion(place))
+                    : Math.min(version, last.firstVersion(place)) - 1;
         }
 
         List<Entry> with(Found found) {
@@ -185,53 +203,54 @@ record PostgresLogReader(
     @Override
     public List<Entry> stream(
             StreamKey stream, long version, Direction direction, long lastIndex, int bytesMax) {
-        if (direction == Direction.BACKWARD && version < 0) {
-            return List.of();
-        }
+        return direction == Direction.BACKWARD && version < 0
+                ? List.of()
+                : readStream(stream, version, direction, lastIndex, bytesMax).entries;
+    }
+
+    @Override
+    public StreamEntries streamPage(StreamKey stream, long version, long lastIndex, int bytesMax) {
+        Page page = readStream(stream, version, Direction.FORWARD, lastIndex, bytesMax);
+        return new StreamEntries(page.entries, !page.isFull());
+    }
+
+    private Page readStream(
+            StreamKey stream, long version, Direction direction, long lastIndex, int bytesMax) {
         Found found = recent.stream(stream, version, direction, lastIndex, bytesMax);
         Page page = new Page(bytesMax);
         long last = Math.min(lastIndex, found.firstIndex() - 1);
         if (direction == Direction.BACKWARD) {
             page.with(found);
-            readStream(stream, version, direction, last, page);
-            return page.entries;
+            readStored(stream, version, direction, last, page);
+        } else {
+            readStored(stream, version, direction, last, page);
+            page.with(found);
         }
-        readStream(stream, version, direction, last, page);
-        return page.with(found);
+        return page;
     }
 
-    private void readStream(
+    private void readStored(
             StreamKey stream, long version, Direction direction, long lastIndex, Page page) {
         long next = version;
         long seen = -1;
         while (lastIndex > 0 && !page.isFull()) {
             long from = next;
-            int rowsMax = page.rowsMissing();
-            List<StreamPlace> places =
+            int eventsMax = page.rowsMissing();
+            StreamRows found =
                     database.run(connection ->
-                            LogTable.stream(
-                                    connection, partition, stream, from, direction, rowsMax));
-            List<Long> indexes = new ArrayList<>();
-            for (StreamPlace each : places) {
-                next = each.version() + (direction == Direction.FORWARD ? 1 : -1);
-                if (each.index() != seen && each.index() <= lastIndex) {
-                    indexes.add(each.index());
+                            LogTable.entriesOfStream(
+                                    connection, partition, stream, from, direction, eventsMax));
+            for (Row row : found.rows()) {
+                if (row.index() != seen && row.index() <= lastIndex) {
+                    page.add(row);
                 }
-                seen = each.index();
-            }
-            if (!indexes.isEmpty()) {
-                database.run(connection ->
-                                LogTable.read(
-                                        connection,
-                                        partition,
-                                        indexes.toArray(Long[]::new),
-                                        direction))
-                        .forEach(page::add);
+                seen = row.index();
             }
             boolean isPastEnd = direction == Direction.FORWARD && seen > lastIndex;
-            if (places.size() < rowsMax || isPastEnd) {
+            if (found.events() < eventsMax || isPastEnd) {
                 return;
             }
+            next = page.versionAfter(stream, found.lastVersion(), direction);
         }
     }
 

@@ -25,6 +25,15 @@ public final class LogTable {
     private static final String ROW =
             "SELECT index, epoch, kind, checksum, encoded, next_sequence FROM entry ";
 
+    private static final String PLACES =
+            "SELECT version, index, sequence FROM event WHERE stream = ? AND partition_key = ?";
+    private static final String PLACES_FORWARD =
+            PLACES + " AND version >= ? AND partition = ? ORDER BY version LIMIT ?";
+    private static final String PLACES_BACKWARD =
+            PLACES + " AND version <= ? AND partition = ? ORDER BY version DESC LIMIT ?";
+    private static final String STREAM_FORWARD = joinEntries(PLACES_FORWARD, "max", "ASC");
+    private static final String STREAM_BACKWARD = joinEntries(PLACES_BACKWARD, "min", "DESC");
+
     private LogTable() {}
 
     /// A stored entry.
@@ -307,6 +316,69 @@ public final class LogTable {
                 partition.value());
     }
 
+    /// The entries with the next events of a stream.
+    ///
+    /// @param events the number of these events
+    /// @param lastVersion the version of the last one in the direction of the read
+    public record StreamRows(List<Row> rows, int events, long lastVersion) {}
+
+    /// {@return the entries with the next events of a stream from a version on, each once}
+    public static StreamRows entriesOfStream(
+            Connection connection,
+            PartitionId partition,
+            StreamKey stream,
+            long version,
+            Direction direction,
+            int eventsMax)
+            throws SQLException {
+        String sql = direction == Direction.FORWARD ? STREAM_FORWARD : STREAM_BACKWARD;
+        try (PreparedStatement statement = connection.prepareStatement(sql)) {
+            bindStream(statement, partition, stream, version, eventsMax);
+            statement.setInt(6, partition.value());
+            try (ResultSet rows = statement.executeQuery()) {
+                List<Row> found = new ArrayList<>();
+                int events = 0;
+                long lastVersion = -1;
+                while (rows.next()) {
+                    // The rows of a removed log disappear one table after the other.
+                    if (rows.getObject(2) != null) {
+                        found.add(row(rows));
+                    }
+                    events += rows.getInt(7);
+                    lastVersion = rows.getLong(8);
+                }
+                return new StreamRows(found, events, lastVersion);
+            }
+        }
+    }
+
+    private static String joinEntries(String places, String last, String order) {
+        return """
+        SELECT v.index, epoch, kind, checksum, encoded, next_sequence, events, last_version
+        FROM (SELECT index, count(*) AS events, %s(version) AS last_version
+              FROM (%s) AS places GROUP BY index ORDER BY index %3$s) AS v
+          LEFT JOIN LATERAL (SELECT * FROM entry WHERE partition = ? AND index = v.index LIMIT 1) AS e ON true
+        ORDER BY v.index %3$s
+        """
+                .formatted(last, places, order);
+    }
+
+    /// Sets the parameters of [#PLACES_FORWARD] or [#PLACES_BACKWARD].
+    private static void bindStream(
+            PreparedStatement statement,
+            PartitionId partition,
+            StreamKey stream,
+            long version,
+            int eventsMax)
+            throws SQLException {
+        StoredText stored = StoredText.of(statement.getConnection());
+        statement.setString(1, stored.name(stream.stream()));
+        statement.setString(2, stored.name(stream.partitionKey()));
+        statement.setLong(3, version);
+        statement.setInt(4, partition.value());
+        statement.setInt(5, eventsMax);
+    }
+
     /// The position of an event of a stream.
     public record StreamPlace(long version, long index, long sequence) {}
 
@@ -319,19 +391,9 @@ public final class LogTable {
             Direction direction,
             int rowsMax)
             throws SQLException {
-        StoredText stored = StoredText.of(connection);
-        String sql =
-                "SELECT version, index, sequence FROM event WHERE stream = ? AND partition_key = ?"
-                        + (direction == Direction.FORWARD
-                                ? " AND version >= ? AND partition = ? ORDER BY version"
-                                : " AND version <= ? AND partition = ? ORDER BY version DESC")
-                        + " LIMIT ?";
+        String sql = direction == Direction.FORWARD ? PLACES_FORWARD : PLACES_BACKWARD;
         try (PreparedStatement statement = connection.prepareStatement(sql)) {
-            statement.setString(1, stored.name(stream.stream()));
-            statement.setString(2, stored.name(stream.partitionKey()));
-            statement.setLong(3, version);
-            statement.setInt(4, partition.value());
-            statement.setInt(5, rowsMax);
+            bindStream(statement, partition, stream, version, rowsMax);
             try (ResultSet rows = statement.executeQuery()) {
                 List<StreamPlace> found = new ArrayList<>();
                 while (rows.next()) {
