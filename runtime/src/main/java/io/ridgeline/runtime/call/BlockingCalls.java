@@ -2,9 +2,12 @@ package io.ridgeline.runtime.call;
 
 import io.grpc.Context;
 import io.ridgeline.api.v1.ErrorCode;
+import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.thread.Threads;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 
@@ -14,9 +17,18 @@ public final class BlockingCalls {
     private final String kind;
     private final int callsMax;
     private final Semaphore permits;
+    private final Executor threads;
 
     /// @param kind the name of these calls in errors, as a plural
     public BlockingCalls(String kind, int callsMax) {
+        this(kind, callsMax, task -> Threads.start("admin", task));
+    }
+
+    /// For calls that take less time than the start of a thread.
+    ///
+    /// @param threads has a thread for each call
+    public BlockingCalls(String kind, int callsMax, Executor threads) {
+        this.threads = threads;
         this.kind = kind;
         this.callsMax = callsMax;
         permits = new Semaphore(callsMax);
@@ -40,6 +52,15 @@ public final class BlockingCalls {
                         permits.release();
                     }
                 },
-                task -> Threads.start("admin", Context.current().wrap(task)));
+                this::start);
+    }
+
+    private void start(Runnable task) {
+        try {
+            threads.execute(Context.current().wrap(task));
+        } catch (RejectedExecutionException _) {
+            permits.release();
+            throw new RefusedException(Refusal.stopping());
+        }
     }
 }

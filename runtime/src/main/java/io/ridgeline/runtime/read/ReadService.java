@@ -44,6 +44,7 @@ import org.jspecify.annotations.Nullable;
 /// The entry point for reads. A small thread pool serves any number of calls, because a call that
 /// waits for its client or for another node does not hold a thread. Thread-safe.
 public final class ReadService {
+    private static final int LISTINGS_MAX = 2;
 
     private final NodeContext node;
     private final ReadSettings settings;
@@ -58,7 +59,7 @@ public final class ReadService {
 
     private final ShortReadsCall.Threads shortReadThreads;
     private final ShortReadsCall.Threads fetchingThreads;
-    private final BlockingCalls listings = new BlockingCalls("searches for streams", 2);
+    private final BlockingCalls listings;
 
     /// Counted apart, so that a node that does not answer delays no local listing.
     private final BlockingCalls fetchingListings =
@@ -81,6 +82,11 @@ public final class ReadService {
                         remoteNodes, ReadIndexes::submit, node.addresses(), settings.timeout());
         fetcher = new Fetcher(node, readIndexes, settings.timeout());
         names = new KeylessNames(node, this::hasEvents);
+        listings =
+                new BlockingCalls(
+                        "searches for streams",
+                        LISTINGS_MAX,
+                        node.threads().pool("listing", LISTINGS_MAX));
         MergeBuffers buffers = new MergeBuffers(readAhead);
         PageReadAhead nextPages =
                 new PageReadAhead(
@@ -239,7 +245,11 @@ public final class ReadService {
     public ServerCall.Listener<byte[]> shortReads(
             ServerCall<byte[], EncodedMessage> call, boolean isLocalOnly) {
         CallAccess access = CallAccess.current();
-        return new ShortReadsCall(call, unreadResponses, () -> mode(scope(isLocalOnly), access))
+        return new ShortReadsCall(
+                        call,
+                        unreadResponses,
+                        EventLoops.current(),
+                        () -> mode(scope(isLocalOnly), access))
                 .start();
     }
 
@@ -279,7 +289,8 @@ public final class ReadService {
         BlockingCalls calls = scope.equals(here) ? listings : fetchingListings;
         return calls.run(() -> {
             StreamListing listing = new StreamListing(parsed, caller);
-            new ListingFreshness(readIndexes, settings.timeout()).await(parsed, scope.partitions());
+            new ListingFreshness(readIndexes, anywhere.executor(), settings.timeout())
+                    .await(parsed, scope.partitions());
             return listing.read(scope.partitions(), node.addresses());
         });
     }

@@ -17,6 +17,9 @@ final class ShortReading {
     /// The maximum size of the events of a result, apart from their names and tags.
     private static final int RESULT_BYTES_MAX = 64 << 10;
 
+    /// The same for a first event. It has been loaded anyway, and often it is all that is wanted.
+    private static final int FIRST_EVENT_BYTES_MAX = 1 << 20;
+
     /// A stream takes two steps. Each further one reads another page of the storage.
     private static final int STEPS_MAX = 6;
 
@@ -92,7 +95,7 @@ final class ShortReading {
             Events content = event.content();
             isFull |=
                     writtenBytes + content.dataLength() + content.metadataLength()
-                            > RESULT_BYTES_MAX;
+                            > (writtenBytes == 0 ? FIRST_EVENT_BYTES_MAX : RESULT_BYTES_MAX);
             if (!isFull) {
                 RecordedEventWriter.write(response, EVENTS_FIELD, event);
                 writtenBytes = result.responseBytes();

@@ -30,9 +30,9 @@ import org.jspecify.annotations.Nullable;
 /// A `ShortReads` call: a queue of reads, served as fast as the client takes their results.
 ///
 /// The connection's thread answers a few reads itself, while [InlineReadPolicy] finds them fast.
-/// Threads of the pool take longer queues, slow reads, and those that have waited. Fast reads share
-/// a response; slow ones are sent one by one. The lock of the call guards its state and its sends,
-/// and is never held during a read.
+/// That includes reads that have waited. Threads of the pool take longer queues and slow reads.
+/// Fast reads share a response; slow ones are sent one by one. The lock of the call guards its
+/// state and its sends, and is never held during a read.
 final class ShortReadsCall extends ServerCall.Listener<byte[]> {
     private static final int REQUEST_BYTES_MAX = 256 << 10;
 
@@ -84,6 +84,9 @@ final class ShortReadsCall extends ServerCall.Listener<byte[]> {
     private final UnreadResponse unread;
     private final @Nullable TrackedCall tracked = TrackedCall.current();
 
+    /// The queue of the connection's thread; null if that is no event loop.
+    private final @Nullable Executor connection;
+
     /// The threads for the latest request.
     private volatile Threads threads;
 
@@ -99,6 +102,9 @@ final class ShortReadsCall extends ServerCall.Listener<byte[]> {
     /// The number of tasks in the pool, queued or running.
     private int workers;
 
+    /// Whether the connection's thread has been asked to serve the reads that have waited.
+    private boolean isResuming;
+
     private boolean paused;
     private boolean halfClosed;
     private boolean closed;
@@ -107,7 +113,9 @@ final class ShortReadsCall extends ServerCall.Listener<byte[]> {
     ShortReadsCall(
             ServerCall<byte[], EncodedMessage> call,
             UnreadResponses unreadResponses,
+            @Nullable Executor connection,
             Supplier<Mode> modes) {
+        this.connection = connection;
         this.call = call;
         this.modes = modes;
         threads = modes.get().threads();
@@ -176,6 +184,28 @@ final class ShortReadsCall extends ServerCall.Listener<byte[]> {
             }
         }
         startWorkers();
+    }
+
+    /// Continues reads that have waited. The pool would pass their response to the connection's
+    /// thread anyway.
+    private synchronized void resume() {
+        if (connection == null || !areReadsFast() || !hasFewReads()) {
+            startWorkers();
+        } else if (!isResuming) {
+            try {
+                isResuming = true;
+                connection.execute(this::serveResumed);
+            } catch (RejectedExecutionException _) {
+                refuse(Refusal.stopping());
+            }
+        }
+    }
+
+    private void serveResumed() {
+        synchronized (this) {
+            isResuming = false;
+        }
+        serve();
     }
 
     private boolean areReadsFast() {
@@ -370,7 +400,7 @@ final class ShortReadsCall extends ServerCall.Listener<byte[]> {
                 if (isSuspended) {
                     isSuspended = false;
                     runnable.add(this);
-                    startWorkers();
+                    resume();
                 }
             }
         }

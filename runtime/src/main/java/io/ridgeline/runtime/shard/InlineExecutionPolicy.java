@@ -17,7 +17,11 @@ final class InlineExecutionPolicy {
     /// With a slower disk nothing runs inline, because the calling thread serves other connections.
     private static final long SYNC_NANOS_MAX = 1_000_000;
 
+    /// The number of consecutive turns without a write from which on the shard only serves reads.
+    private static final int QUIET_TURNS_MIN = 16;
+
     private int singleTurns;
+    private int quietTurns;
 
     private long syncNanos;
 
@@ -27,6 +31,12 @@ final class InlineExecutionPolicy {
     /// @param bytes the size of all inputs of the turn
     void onWrote(int appends, int bytes) {
         singleTurns = isSmall(appends, bytes) ? singleTurns + 1 : 0;
+        quietTurns = 0;
+    }
+
+    /// Notes that a turn has written nothing.
+    void onQuietTurn() {
+        quietTurns = Math.min(quietTurns + 1, QUIET_TURNS_MIN);
     }
 
     /// Notes the duration of a sync.
@@ -42,7 +52,8 @@ final class InlineExecutionPolicy {
     /// {@return whether the calling thread may run an input}
     boolean admits(ShardInput input) {
         return isSmall(input.appends(), input.bytes())
-                && singleTurns >= SINGLE_TURNS_MIN
+                && (singleTurns >= SINGLE_TURNS_MIN
+                        || (quietTurns == QUIET_TURNS_MIN && input.appends() == 0))
                 && syncNanos <= SYNC_NANOS_MAX;
     }
 }

@@ -12,6 +12,7 @@ import io.ridgeline.engine.state.PartitionStatus;
 import io.ridgeline.engine.state.PartitionView;
 import io.ridgeline.runtime.cluster.ClusterLayout;
 import io.ridgeline.runtime.memory.MemoryShare;
+import io.ridgeline.runtime.thread.EventLoops;
 import io.ridgeline.runtime.thread.Threads;
 import io.ridgeline.runtime.time.NodeTime;
 import io.ridgeline.runtime.trace.PhaseTimes;
@@ -340,7 +341,26 @@ public final class ShardLoop implements Ports {
                         request.level(),
                         request.deadlineNanos(),
                         result -> answerOncePublished(request, result));
-        submit((running, now) -> running.onReadIndex(published, now));
+        ShardInput input = new ReadIndexInput(published);
+        Executor eventLoop = bucket.isRemote() ? null : EventLoops.current();
+        if (eventLoop == null) {
+            submit(input);
+        } else {
+            submitOrRunLater(input, eventLoop);
+        }
+    }
+
+    private record ReadIndexInput(ReadIndexRequest request) implements ShardInput {
+        @Override
+        public void apply(Shard shard, long nowNanos) {
+            shard.onReadIndex(request, nowNanos);
+        }
+
+        /// Only an input with a size may run inline.
+        @Override
+        public int bytes() {
+            return 1;
+        }
     }
 
     private void answerOncePublished(ReadIndexRequest request, ReadIndexResult result) {
@@ -600,6 +620,8 @@ public final class ShardLoop implements Ports {
             activity.addDiskBytes(shard.takeAppendedBytes());
             sync(appends);
             maintenanceDue = true;
+        } else {
+            inlinePolicy.onQuietTurn();
         }
         long used = shard.bytesInUse();
         if (used != bytesInUse) {

@@ -40,6 +40,7 @@ import org.junit.jupiter.api.Test;
 class ShortReadsCallTest {
     private final List<ShortReadsResponse> responses = new ArrayList<>();
     private final Deque<Runnable> pool = new ArrayDeque<>();
+    private final Deque<Runnable> connection = new ArrayDeque<>();
     private final List<Runnable> waiting = new ArrayList<>();
     private final MemoryShare memory = new MemoryShare(1 << 20);
     private final UnreadResponses unreadResponses = new UnreadResponses(memory);
@@ -82,7 +83,7 @@ class ShortReadsCallTest {
                     this::reading);
 
     private final ShortReadsCall reads =
-            new ShortReadsCall(call, unreadResponses, () -> mode).start();
+            new ShortReadsCall(call, unreadResponses, connection::add, () -> mode).start();
 
     private Reading<ReadResponse> reading(ShortRead read, Runnable wake) {
         Deque<String> steps =
@@ -144,6 +145,9 @@ class ShortReadsCallTest {
     }
 
     private void runPool() {
+        while (!connection.isEmpty()) {
+            connection.remove().run();
+        }
         while (!pool.isEmpty()) {
             pool.remove().run();
         }
@@ -211,6 +215,18 @@ class ShortReadsCallTest {
     }
 
     @Test
+    void readsThatHaveWaitedShareAResponseOnTheThreadOfTheConnection() {
+        send("wait 1", "wait 1");
+
+        waiting.forEach(Runnable::run);
+
+        assertThat(pool).isEmpty();
+        assertThat(connection).hasSize(1);
+        connection.remove().run();
+        assertThat(answeredIds()).containsExactly(List.of(1L, 2L));
+    }
+
+    @Test
     void aReadThatIsWokenWhileItStillRunsGoesOn() {
         send("woken 1");
 
@@ -219,7 +235,7 @@ class ShortReadsCallTest {
 
     @Test
     void aLongReadIsCutOffBeforeTheEventThatDoesNotFit() {
-        send("40000 40000 1", "70000", "search ".repeat(20) + "1");
+        send("40000 40000 1", "1100000", "search ".repeat(20) + "1");
 
         assertThat(results())
                 .allMatch(ShortReadResult::getIncomplete)
@@ -228,6 +244,18 @@ class ShortReadsCallTest {
         assertThat(results().get(1).getEvents().hasPosition())
                 .as("a position beyond the event")
                 .isFalse();
+    }
+
+    @Test
+    void aLargeEventIsDeliveredIfItComesFirst() {
+        send("500000", "500000 1");
+
+        assertThat(results())
+                .extracting(each -> each.getEvents().getEventsCount())
+                .containsExactly(1, 1);
+        assertThat(results())
+                .extracting(ShortReadResult::getIncomplete)
+                .containsExactly(false, true);
     }
 
     @Test

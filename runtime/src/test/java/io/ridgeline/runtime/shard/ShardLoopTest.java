@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -152,6 +153,20 @@ class ShardLoopTest {
         QuietLoop.stop(loop);
 
         assertThat(applied).isEqualTo(IntStream.range(0, 300).boxed().toList());
+    }
+
+    @Test
+    void peerMessagesRunOnTheCallingThreadOnceNothingIsWritten() {
+        assertThat(write(2, SMALL)).isFalse();
+        for (int i = 0; i < 16; i++) {
+            CompletableFuture<Boolean> applied = new CompletableFuture<>();
+            loop.submit((_, _) -> applied.complete(true));
+            applied.join();
+            awaitSleep();
+        }
+
+        assertRunsInline(0, SMALL);
+        assertThat(write(0, SMALL)).as("writes have begun").isFalse();
     }
 
     @Test

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /// A cursor over the events of a transaction, which creates no object for each event. It starts
 /// before the first event, and the methods return the properties of the event to which [#next] has
@@ -35,6 +36,9 @@ public final class Events {
     private final int typeCount;
     private final int contentTypeCount;
     private int place = -1;
+
+    /// The offset of each event; null unless the cursor goes backward.
+    private int @Nullable [] eventStarts;
 
     /// The position of the next field, while an event is decoded.
     private int at;
@@ -98,6 +102,33 @@ public final class Events {
         dataLength = length();
         dataOffset = at;
         versionInStream = seen[streamPlace]++;
+        return true;
+    }
+
+    /// Moves to the previous event. The first call on a new cursor moves to the last event, so a
+    /// loop visits all of them backward. A cursor goes in one direction only.
+    ///
+    /// @return whether there is one
+    public boolean previous() {
+        int[] starts = eventStarts;
+        if (starts == null) {
+            starts = new int[transaction.eventCount()];
+            for (int i = 0; i < starts.length; i++) {
+                starts[i] = end;
+                next();
+            }
+            eventStarts = starts;
+            place = starts.length;
+        }
+        if (place == 0) {
+            return false;
+        }
+        end = starts[place - 1];
+        place -= 2;
+        next();
+        // Going backward, the count is that of the events before this one.
+        seen[streamPlace] -= 2;
+        versionInStream = seen[streamPlace];
         return true;
     }
 

@@ -12,9 +12,7 @@ import org.jspecify.annotations.Nullable;
 public record StreamKey(String partitionKey, String stream) {
     /// The order in which streams are listed: by id, and then by partition key. Texts are compared
     /// by code points, which is also the order of their bytes in UTF-8.
-    public static final Comparator<StreamKey> BY_NAME =
-            Comparator.comparing(StreamKey::stream, StreamKey::compareCodePoints)
-                    .thenComparing(StreamKey::partitionKey, StreamKey::compareCodePoints);
+    public static final Comparator<StreamKey> BY_NAME = StreamKey::compareByName;
 
     /// Keeps one instance of equal names, so that most comparisons read a single text.
     public StreamKey {
@@ -35,6 +33,11 @@ public record StreamKey(String partitionKey, String stream) {
     public int hashCode() {
         // An even factor, since the sum for two equal names must not lose its lowest bits.
         return 62 * partitionKey.hashCode() + stream.hashCode();
+    }
+
+    private static int compareByName(StreamKey one, StreamKey other) {
+        int order = compareCodePoints(one.stream, other.stream);
+        return order == 0 ? compareCodePoints(one.partitionKey, other.partitionKey) : order;
     }
 
     private static int compareCodePoints(String one, String other) {

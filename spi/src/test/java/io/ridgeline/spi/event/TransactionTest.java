@@ -71,6 +71,23 @@ class TransactionTest {
         assertThat(versions).containsExactly(4L, 0L, 5L);
     }
 
+    @Test
+    void givesTheSameEventsBackward() {
+        List<String> visited = new ArrayList<>();
+        Events events = assigned().events();
+        while (events.previous()) {
+            visited.add(
+                    "%s %s@%d %d"
+                            .formatted(
+                                    events.type(),
+                                    events.stream(),
+                                    events.version(),
+                                    events.sequence()));
+        }
+        assertThat(visited).containsExactly("Closed a@5 102", "Moved b@0 101", "Opened a@4 100");
+        assertThat(events.previous()).isFalse();
+    }
+
     @Nested
     class ACommitTime {
         private static final long TIME = Ordinals.TIME_MIN + 1_024;

@@ -328,11 +328,8 @@ public final class PartitionCursor {
         return true;
     }
 
-    /// Events can be iterated only forward, so each one takes an iteration. That is cheap enough: a
-    /// transaction has a limited number of events, and iterating skips their content.
     private boolean readBackward(Transaction transaction, BiPredicate<Transaction, Events> sink) {
-        for (int place = transaction.eventCount() - 1; place >= 0; place--) {
-            Events event = StoredEvent.contentAt(transaction, place);
+        for (Events event = transaction.events(); event.previous(); ) {
             if (isIncluded(transaction, event) && number(event) <= next) {
                 next = number(event) - 1;
                 if (!sink.test(transaction, event)) {

@@ -2,20 +2,27 @@ package io.ridgeline.runtime.read.listing;
 
 import io.ridgeline.api.v1.ListStreamsRequest;
 import io.ridgeline.engine.request.ReadIndexRequest.Level;
+import io.ridgeline.runtime.read.position.CallReadIndexes;
 import io.ridgeline.runtime.read.position.LocalPartitions;
 import io.ridgeline.runtime.read.position.ReadIndex;
 import io.ridgeline.runtime.read.position.ReadIndexes;
 import io.ridgeline.runtime.refusal.PartitionRefusals;
+import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/// Makes a list of streams linearizable.
-public record ListingFreshness(ReadIndexes readIndexes, Duration timeout) {
+/// Makes a list of streams linearizable. All partitions are asked at once.
+///
+/// @param fetches the threads that may block on the replicas of other nodes
+public record ListingFreshness(ReadIndexes readIndexes, Executor fetches, Duration timeout) {
     /// Blocks until the replicas that the listing reads show all that was acknowledged before. The
     /// listing itself deals with the partitions that it cannot read.
     ///
@@ -25,18 +32,41 @@ public record ListingFreshness(ReadIndexes readIndexes, Duration timeout) {
                 request.getWholeName()
                         ? partitions.allOfKey(request.getPrefix())
                         : partitions.partitions(List.of());
-        List<CompletableFuture<ReadIndex>> indexes =
-                searched.stream()
-                        .filter(each -> canGrow(each) && !partitions.isFetched(each))
-                        .map(this::request)
-                        .toList();
+        Semaphore answers = new Semaphore(0);
+        CallReadIndexes local = new CallReadIndexes(readIndexes, answers::release);
+        long deadlineNanos = System.nanoTime() + timeout.toNanos();
+        List<Partition> asked = new ArrayList<>();
+        List<CompletableFuture<ReadIndex>> fetched = new ArrayList<>();
         for (Partition each : searched) {
             if (canGrow(each) && partitions.isFetched(each)) {
-                ReadIndex.UpTo _ = readIndexes.await(each, new Level.Linearizable(), timeout);
+                fetched.add(fetch(each));
+            } else if (canGrow(each)) {
+                local.requireLatest(each, null, -1, deadlineNanos);
+                asked.add(each);
             }
         }
-        for (CompletableFuture<ReadIndex> index : indexes) {
+        while (!local.areKnown()) {
+            // The engine answers by the deadline, unless its shard has stopped.
+            if (!acquire(answers, deadlineNanos + timeout.toNanos())) {
+                Partition silent =
+                        asked.stream()
+                                .filter(each -> !local.knows(each))
+                                .findFirst()
+                                .orElse(asked.getFirst());
+                throw new RefusedException(PartitionRefusals.unreadable(silent.id()));
+            }
+        }
+        for (CompletableFuture<ReadIndex> index : fetched) {
             ReadIndex.UpTo _ = index.join().orThrow();
+        }
+    }
+
+    private static boolean acquire(Semaphore answers, long untilNanos) {
+        try {
+            return answers.tryAcquire(untilNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw new RefusedException(Refusal.stopping());
         }
     }
 
@@ -47,11 +77,15 @@ public record ListingFreshness(ReadIndexes readIndexes, Duration timeout) {
                 && partition.published().end() == null;
     }
 
-    private CompletableFuture<ReadIndex> request(Partition partition) {
-        // A shard that has stopped does not answer.
-        ReadIndex stopped = new ReadIndex.Refused(PartitionRefusals.unreadable(partition.id()));
-        return readIndexes
-                .requestPublished(partition, new Level.Linearizable(), timeout.toNanos())
-                .completeOnTimeout(stopped, 2 * timeout.toNanos(), TimeUnit.NANOSECONDS);
+    private CompletableFuture<ReadIndex> fetch(Partition partition) {
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    try {
+                        return readIndexes.await(partition, new Level.Linearizable(), timeout);
+                    } catch (RefusedException e) {
+                        return new ReadIndex.Refused(e.refusal());
+                    }
+                },
+                fetches);
     }
 }

@@ -165,7 +165,8 @@ final class NameListing {
 
     private Outcome list(String prefix, List<Partition> logs) {
         PriorityQueue<Names> queue =
-                new PriorityQueue<>(Comparator.comparing(Names::first, StreamKey.BY_NAME));
+                new PriorityQueue<>(
+                        (one, other) -> StreamKey.BY_NAME.compare(one.first(), other.first()));
         for (Partition log : logs) {
             Names names = new Names(log, prefix, 2 * page.limit() / logs.size() + FETCHED_MIN);
             if (!names.fetchAfter(start)) {
