@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 /// of streams. Most results are candidates, since hashes are compared: the caller checks the
 /// entries. Any thread may call it.
 ///
-/// For filters and names, the entries in memory are searched one by one. Their number is limited,
-/// and appends therefore maintain no search structure for them.
+/// For filters, the entries in memory are searched one by one. Their number is limited, and appends
+/// therefore maintain no search structure for them. Names are sorted on demand, see [TailNames].
 public final class LogSearches {
     /// The number of entries in memory that are searched while writers wait for the lock.
     private static final int LOCKED_ROWS_MAX = 4_096;
@@ -295,12 +295,12 @@ public final class LogSearches {
 
     /// {@return the first streams with a prefix that begin in the log, after a given one}
     public List<StreamKey> streams(String prefix, StreamKey after, long lastIndex, int countMax) {
-        byte[] @Nullable [] inMemory;
-        long firstInMemory;
+        TailNames inMemory;
+        byte[] @Nullable [] newest;
         SortedRunSet runs;
         synchronized (lock) {
-            inMemory = tail.newStreams();
-            firstInMemory = tail.firstIndex();
+            inMemory = tail.names(logId);
+            newest = tail.newStreamsFrom(inMemory.indexEnd());
             runs = bucket.acquireRuns();
         }
         NameSearch search = new NameSearch(logId, prefix, after, lastIndex, countMax);
@@ -316,7 +316,8 @@ public final class LogSearches {
                 }
             }
         }
-        search.addTail(inMemory, firstInMemory);
+        inMemory.addTo(search);
+        search.addTail(newest, inMemory.indexEnd());
         return search.result();
     }
 }

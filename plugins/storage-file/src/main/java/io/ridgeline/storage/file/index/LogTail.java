@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
 final class LogTail {
     private static final int CAPACITY_MIN = 16;
 
+    /// The number of rows after the [TailNames] from which on they are copied anew.
+    private static final int UNSORTED_ROWS_MAX = 256;
+
     private long firstIndex;
     private int count;
     private long[] locations = new long[CAPACITY_MIN];
@@ -26,6 +29,9 @@ final class LogTail {
 
     /// The [NewStreams] of each entry; null if it has none.
     private byte[] @Nullable [] newStreams = new byte[CAPACITY_MIN][];
+
+    /// A copy of the first rows of [#newStreams]; null until a search, and once one has changed.
+    private @Nullable TailNames names;
 
     /// @param firstIndex the index of the first entry that will be added
     LogTail(long firstIndex) {
@@ -81,12 +87,20 @@ final class LogTail {
         entries[row] = entry;
         filterKeys[row] = null;
         newStreams[row] = null;
+        onNamesChanged(firstIndex + row);
     }
 
     /// Sets the keys by which searches find an entry, after its row was added or replaced.
-    void setSearchKeys(long index, long[] filters, byte @Nullable [] names) {
+    void setSearchKeys(long index, long[] filters, byte @Nullable [] streams) {
         filterKeys[row(index)] = filters;
-        newStreams[row(index)] = names;
+        newStreams[row(index)] = streams;
+        onNamesChanged(index);
+    }
+
+    private void onNamesChanged(long index) {
+        if (names != null && index < names.indexEnd()) {
+            names = null;
+        }
     }
 
     long @Nullable [] filterKeys(long index) {
@@ -105,7 +119,21 @@ final class LogTail {
 
     /// {@return the [NewStreams] of all rows, as a copy}
     byte[] @Nullable [] newStreams() {
-        return Arrays.copyOf(newStreams, count);
+        return newStreamsFrom(firstIndex);
+    }
+
+    /// {@return the [NewStreams] of the rows from an index on, as a copy}
+    byte[] @Nullable [] newStreamsFrom(long index) {
+        return Arrays.copyOfRange(newStreams, (int) (index - firstIndex), count);
+    }
+
+    /// {@return the names of all rows but the newest ones}
+    TailNames names(int logId) {
+        if (names == null
+                || indexEnd() - names.indexEnd() > Math.max(UNSORTED_ROWS_MAX, count / 8)) {
+            names = new TailNames(newStreams(), logId, firstIndex);
+        }
+        return names;
     }
 
     /// Replaces a row.
@@ -213,6 +241,7 @@ final class LogTail {
             Arrays.fill(entries, kept, count, null);
             Arrays.fill(filterKeys, kept, count, null);
             Arrays.fill(newStreams, kept, count, null);
+            onNamesChanged(lastIndex + 1);
             count = kept;
         }
     }
@@ -233,6 +262,7 @@ final class LogTail {
         entries = rest.entries;
         filterKeys = rest.filterKeys;
         newStreams = rest.newStreams;
+        names = null;
         firstIndex = index;
         count = kept;
     }

@@ -47,14 +47,26 @@ final class NameSearch {
 
     void add(NameTable table) {
         NameTable.Cursor cursor = table.cursorNear(after);
-        while (cursor.next()) {
-            NameRow row = cursor.row();
-            if (row.compareTo(after) > 0
-                    && (row.logId != logId || !mayWant(row.stream, 0, row.stream.length))) {
-                return;
-            }
-            offer(row);
+        boolean goesOn = true;
+        while (goesOn && cursor.next()) {
+            goesOn = addInOrder(cursor.row());
         }
+    }
+
+    boolean isBeforeStart(NameRow row) {
+        return row.compareTo(after) <= 0;
+    }
+
+    /// Adds a row of a sorted source.
+    ///
+    /// @return false if no later row can be part of the result
+    boolean addInOrder(NameRow row) {
+        if (!isBeforeStart(row)
+                && (row.logId != logId || !mayWant(row.stream, 0, row.stream.length))) {
+            return false;
+        }
+        offer(row);
+        return true;
     }
 
     /// {@return false if a stream with this name cannot be part of the result}
@@ -71,7 +83,7 @@ final class NameSearch {
 
     private void offer(NameRow row) {
         if (row.index > lastIndex
-                || row.compareTo(after) <= 0
+                || isBeforeStart(row)
                 || !mayWant(row.stream, 0, row.stream.length)) {
             return;
         }

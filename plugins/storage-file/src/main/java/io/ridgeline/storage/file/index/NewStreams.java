@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// Packs the names of the streams that a transaction begins into one array, which a [LogTail] keeps
@@ -52,12 +53,30 @@ final class NewStreams {
 
     /// Visits the streams of an entry.
     static void forEach(byte[] packed, int logId, long index, Consumer<NameRow> visitor) {
+        forEachWithOffset(packed, logId, index, (row, _) -> visitor.accept(row));
+    }
+
+    /// Visits the streams of an entry, with the offset at which [#rowAt] finds each.
+    static void forEachWithOffset(
+            byte[] packed, int logId, long index, ObjIntConsumer<NameRow> visitor) {
         ByteBuffer in = ByteBuffer.wrap(packed);
         byte[] key = text(in);
         while (in.hasRemaining()) {
-            byte[] stream = text(in);
-            visitor.accept(new NameRow(logId, stream.length == 0 ? key : stream, key, index));
+            int offset = in.position();
+            visitor.accept(row(in, key, logId, index), offset);
         }
+    }
+
+    /// {@return one stream of an entry}
+    static NameRow rowAt(byte[] packed, int offset, int logId, long index) {
+        ByteBuffer in = ByteBuffer.wrap(packed);
+        byte[] key = text(in);
+        return row(in.position(offset), key, logId, index);
+    }
+
+    private static NameRow row(ByteBuffer in, byte[] key, int logId, long index) {
+        byte[] stream = text(in);
+        return new NameRow(logId, stream.length == 0 ? key : stream, key, index);
     }
 
     /// {@return false if none of an entry's streams is wanted} Copies nothing, since a listing asks
