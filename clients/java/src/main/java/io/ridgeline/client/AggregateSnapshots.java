@@ -42,7 +42,7 @@ final class AggregateSnapshots<S> {
     Optional<KnownAggregate<S>> find(Source.OneStream subject) {
         try {
             return client.read(Source.stream(nameOf(subject), subject.partitionKey()))
-                    .atLeast(Position.START)
+                    .forCommand()
                     .backward()
                     .first()
                     .flatMap(snapshot ->

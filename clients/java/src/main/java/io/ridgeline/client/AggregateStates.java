@@ -7,6 +7,7 @@ import io.ridgeline.client.internal.TypedFold;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
@@ -186,13 +187,25 @@ final class AggregateStates<S> {
                 missing.restrict(new StreamHistory(client, source))
                         .unchecked(linearizable)
                         .reaching(lastVersion);
+        Optional<KnownAggregate<S>> read =
+                history.inOneRead(() -> advance(known, history, interruptions));
+        if (read.isEmpty()) {
+            cache.remove(source);
+            return latest(source, emptyAt(Revision.NONE));
+        }
+        remember(source, known, read.get());
+        return read.get();
+    }
+
+    /// {@return the state after a history; empty if the last event of the known state is gone}
+    private Optional<KnownAggregate<S>> advance(
+            KnownAggregate<S> known, StreamHistory history, int interruptions) {
         if (known.last() == null) {
             history.from(known.version() + 1);
         } else {
             history.from(known.version()).passFirst();
             if (!known.last().equals(history.lastEvent())) {
-                cache.remove(source);
-                return latest(source, emptyAt(Revision.NONE));
+                return Optional.empty();
             }
         }
         history.passTrimmed(known.revision().firstVersion());
@@ -212,16 +225,14 @@ final class AggregateStates<S> {
                 known.version() < 0
                         ? known.revision().withFirstVersion(history.trimmedEvents())
                         : known.revision();
-        KnownAggregate<S> read =
+        return Optional.of(
                 new KnownAggregate<>(
                         new Aggregate<>(state, history.lastVersion()),
                         revision,
                         history.lastEvent(),
                         types,
                         hasNewerSchema,
-                        interruptions);
-        remember(source, known, read);
-        return read;
+                        interruptions));
     }
 
     /// Only the snapshots of typed states name the types of their events.

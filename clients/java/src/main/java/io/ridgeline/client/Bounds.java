@@ -115,7 +115,10 @@ final class Bounds {
             request.setPartition(one.partition());
         }
         return feeds.unaryCalls()
-                .call(EventStoreGrpc.getGetBoundsMethod(), request.build(), feeds.selector(source))
+                .call(
+                        EventStoreGrpc.getGetBoundsMethod(),
+                        request.build(),
+                        feeds.selector(source, true))
                 .thenApply(bounds -> {
                     PartitionPosition end = bounds.getEnd();
                     feeds.session().note(end);

@@ -31,8 +31,7 @@ record QueryStates<S>(
                         .after(seen.position);
         S state = seen.state;
         long matches = seen.matches;
-        try (EventIterator events =
-                (linearizable ? read : read.atLeast(Position.START)).iterator()) {
+        try (EventIterator events = (linearizable ? read : read.forCommand()).iterator()) {
             for (; events.hasNext(); matches++) {
                 RecordedEvent event = events.next();
                 state = isApplied(event.type()) ? evolve.apply(state, event) : state;

@@ -57,6 +57,7 @@ public final class Read {
     private boolean backward;
     private Consistency consistency = Consistency.LINEARIZABLE;
     private Position atLeast = Position.START;
+    private boolean isForCommand;
 
     Read(FeedFactory feeds, Source source) {
         this.feeds = feeds;
@@ -289,6 +290,13 @@ public final class Read {
         return this;
     }
 
+    /// Makes this a session read for a command, which goes to the coordinator like its append.
+    /// Another node would wait to learn that the client's last append is confirmed.
+    Read forCommand() {
+        isForCommand = true;
+        return atLeast(Position.START);
+    }
+
     /// {@return an iterator over the events of this read} Close it, unless you read it to its end.
     ///
     /// @throws IllegalStateException for a backward read with [#after]
@@ -317,6 +325,11 @@ public final class Read {
                             @Override
                             public Message next() {
                                 return request(cursor, self[0].remaining());
+                            }
+
+                            @Override
+                            public boolean prefersCoordinator() {
+                                return isForCommand || consistency == Consistency.LINEARIZABLE;
                             }
 
                             @Override

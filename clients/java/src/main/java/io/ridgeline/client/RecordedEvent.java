@@ -36,6 +36,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /// A stored event. Immutable.
 ///
@@ -66,6 +67,9 @@ public final class RecordedEvent {
     private int history;
     private boolean tagged;
     private boolean afterGap;
+
+    /// Mapping an event asks for its type several times. Racing threads write equal values.
+    private @Nullable String typeText;
 
     RecordedEvent(byte[] message, int offset, int length) {
         this.message = message;
@@ -212,7 +216,12 @@ public final class RecordedEvent {
 
     /// {@return the type of the event, such as `OrderPaid`}
     public String type() {
-        return index().text(type);
+        String known = typeText;
+        if (known == null) {
+            known = index().text(type);
+            typeText = known;
+        }
+        return known;
     }
 
     /// {@return whether this is the placeholder of an event that an operator has hidden, because

@@ -7,6 +7,7 @@ import java.util.Queue;
 import java.util.Spliterator;
 import java.util.Spliterators;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
@@ -56,6 +57,11 @@ public final class StreamHistory implements Iterator<RecordedEvent> {
     private boolean isLinearizable = true;
     private boolean checksEnd = true;
     private boolean isLastPage;
+
+    /// Whether all pages come from one read, and that read while it has further events.
+    private boolean keepsReadOpen;
+
+    private @Nullable EventIterator openRead;
 
     StreamHistory(EventCalls client, Source.OneStream source) {
         this.client = client;
@@ -118,6 +124,18 @@ public final class StreamHistory implements Iterator<RecordedEvent> {
         isLinearizable = linearizable;
         checksEnd = false;
         return this;
+    }
+
+    /// Runs a task that goes through the history. One read stays open meanwhile, so the node sends
+    /// the next events while the task handles these.
+    <T> T inOneRead(Supplier<T> task) {
+        keepsReadOpen = true;
+        try {
+            return task.get();
+        } finally {
+            keepsReadOpen = false;
+            closeRead();
+        }
     }
 
     /// Fails if the reads end before a version, which they are known to include.
@@ -215,11 +233,13 @@ public final class StreamHistory implements Iterator<RecordedEvent> {
     }
 
     private void fetch() {
+        if (keepsReadOpen) {
+            fetchNext();
+            return;
+        }
         long limit = Math.max(1, Math.min(PAGE_EVENTS_MAX, endVersion - nextVersion));
-        Read read = client.read(source).from(nextVersion).limit(limit);
         long bytes = 0;
-        try (EventIterator events =
-                (isLinearizable ? read : read.atLeast(Position.START)).iterator()) {
+        try (EventIterator events = open(client.read(source).limit(limit))) {
             while (bytes < PAGE_BYTES_MAX && events.hasNext()) {
                 RecordedEvent event = events.next();
                 bytes += event.sizeBytes();
@@ -227,6 +247,29 @@ public final class StreamHistory implements Iterator<RecordedEvent> {
             }
         }
         isLastPage = page.size() < limit && bytes < PAGE_BYTES_MAX;
+    }
+
+    private void fetchNext() {
+        EventIterator events = openRead == null ? open(client.read(source)) : openRead;
+        openRead = events;
+        isLastPage = !events.hasNext();
+        if (isLastPage) {
+            closeRead();
+        } else {
+            page.add(events.next());
+        }
+    }
+
+    private EventIterator open(Read read) {
+        read.from(nextVersion);
+        return (isLinearizable ? read : read.forCommand()).iterator();
+    }
+
+    private void closeRead() {
+        if (openRead != null) {
+            openRead.close();
+            openRead = null;
+        }
     }
 
     /// No event reveals that the last ones are missing, as after a trim of all that were left, or a

@@ -1,12 +1,11 @@
 package io.ridgeline.client;
 
-import io.ridgeline.api.forms.Micros;
 import io.ridgeline.api.forms.StreamPager;
 import io.ridgeline.api.v1.AdminGrpc;
 import io.ridgeline.api.v1.ListStreamsRequest;
 import io.ridgeline.api.v1.ListStreamsResponse;
-import io.ridgeline.api.v1.StreamSummary;
 import io.ridgeline.client.internal.FeedFactory;
+import io.ridgeline.client.internal.NodeSelector;
 import io.ridgeline.client.internal.Utf8;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -23,7 +22,7 @@ record StreamLister(FeedFactory feeds) {
                         .build();
         ListStreamsResponse page = new StreamPager(this::listStreams, request).page(pageToken);
         return new StreamPage(
-                page.getStreamsList().stream().map(StreamLister::summary).toList(),
+                page.getStreamsList().stream().map(StreamPage.Summary::of).toList(),
                 page.getNextPageToken());
     }
 
@@ -51,7 +50,7 @@ record StreamLister(FeedFactory feeds) {
                         .setWholeName(true)
                         .build();
         return listStreams(request).getStreamsList().stream()
-                .map(StreamLister::summary)
+                .map(StreamPage.Summary::of)
                 .filter(found -> found.stream().equals(name) && found.partitionKey().equals(name))
                 .findFirst();
     }
@@ -62,16 +61,10 @@ record StreamLister(FeedFactory feeds) {
             new Bounds(feeds).lineage();
         }
         return RidgelineException.await(
-                feeds.unaryCalls().askAny(AdminGrpc.getListStreamsMethod(), request));
-    }
-
-    private static StreamPage.Summary summary(StreamSummary stream) {
-        return new StreamPage.Summary(
-                stream.getStream(),
-                stream.getPartitionKey(),
-                stream.getPartition(),
-                stream.getLastVersion(),
-                stream.getEvents(),
-                Micros.toInstant(stream.getLastChangeMicros()));
+                feeds.unaryCalls()
+                        .call(
+                                AdminGrpc.getListStreamsMethod(),
+                                request,
+                                NodeSelector.forListing(feeds.nodes())));
     }
 }

@@ -1,5 +1,7 @@
 package io.ridgeline.client;
 
+import io.ridgeline.api.forms.Micros;
+import io.ridgeline.api.v1.StreamSummary;
 import java.time.Instant;
 import java.util.List;
 
@@ -29,5 +31,16 @@ public record StreamPage(List<Summary> streams, String nextPageToken) {
             int partition,
             long lastVersion,
             long events,
-            Instant lastChange) {}
+            Instant lastChange) {
+        /// {@return the summary in a message of the gRPC API}
+        public static Summary of(StreamSummary message) {
+            return new Summary(
+                    message.getStream(),
+                    message.getPartitionKey(),
+                    message.getPartition(),
+                    message.getLastVersion(),
+                    message.getEvents(),
+                    Micros.toInstant(message.getLastChangeMicros()));
+        }
+    }
 }

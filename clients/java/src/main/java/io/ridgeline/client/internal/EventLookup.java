@@ -50,8 +50,13 @@ public record EventLookup(
                 request,
                 partitionKey.isEmpty()
                         ? NodeSelector.forLookup(nodes, refresher::refreshIfDue)
-                        : NodeSelector.ofSlot(
-                                nodes, refresher::refresh, Slots.slotOf(partitionKey)));
+                                .preferring(nodes.map().mainCoordinator())
+                        : ofKey(Slots.slotOf(partitionKey)));
+    }
+
+    private NodeSelector ofKey(int slot) {
+        return NodeSelector.ofSlot(nodes, refresher::refresh, slot)
+                .preferring(nodes.map().coordinatorOf(slot));
     }
 
     private Position visible(String partitionKey) {

@@ -35,6 +35,11 @@ public interface Feed extends AutoCloseable {
             return Position.START;
         }
 
+        /// {@return whether the coordinator of a stream or key can answer sooner than other nodes}
+        default boolean prefersCoordinator() {
+            return false;
+        }
+
         /// Reacts to a refusal that retrying cannot help.
         ///
         /// @return whether the next request will be different, and may succeed

@@ -62,19 +62,28 @@ public record FeedFactory(
                                 order != null && order.isGuaranteed(),
                                 request,
                                 endless))
-                : fromSingleNode(selector(cursor.source), false, request, endless);
+                : fromSingleNode(
+                        selector(cursor.source, request.prefersCoordinator()),
+                        false,
+                        request,
+                        endless);
     }
 
     /// {@return a selector for the nodes that hold a source within one partition}
-    public NodeSelector selector(Source source) {
+    ///
+    /// @param prefersCoordinator see [Feed.Request#prefersCoordinator]
+    public NodeSelector selector(Source source, boolean prefersCoordinator) {
+        int slot;
         if (source instanceof Source.OneStream one) {
-            return NodeSelector.ofSlot(
-                    nodes, refresher::refresh, Slots.slotOf(one.stream(), one.partitionKey()));
+            slot = Slots.slotOf(one.stream(), one.partitionKey());
         } else if (source instanceof Source.OneKey one) {
-            return NodeSelector.ofSlot(nodes, refresher::refresh, Slots.slotOf(one.partitionKey()));
+            slot = Slots.slotOf(one.partitionKey());
+        } else {
+            return NodeSelector.ofPartition(
+                    nodes, refresher::refresh, ((Source.OnePartition) source).partition());
         }
-        return NodeSelector.ofPartition(
-                nodes, refresher::refresh, ((Source.OnePartition) source).partition());
+        return NodeSelector.ofSlot(nodes, refresher::refresh, slot)
+                .preferring(prefersCoordinator ? nodes.map().coordinatorOf(slot) : null);
     }
 
     private SingleNodeFeed fromSingleNode(

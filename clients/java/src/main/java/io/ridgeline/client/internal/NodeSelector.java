@@ -67,6 +67,13 @@ public final class NodeSelector {
         return new NodeSelector(nodes, List::of, () -> {}, Needed.ONE_NODE);
     }
 
+    /// {@return a selector for a page of the list of streams, which needs a read index of each
+    /// partition}
+    public static NodeSelector forListing(Nodes nodes) {
+        ClusterMap map = nodes.map();
+        return any(nodes).preferring(map.needsSeveralNodes() ? null : map.mainCoordinator());
+    }
+
     /// {@return a selector for a read of all partitions} The node fetches those that it lacks.
     static NodeSelector forMerge(Nodes nodes, Runnable refresh) {
         NodeSelector selector = forLookup(nodes, refresh);
@@ -121,6 +128,15 @@ public final class NodeSelector {
                 },
                 refresh,
                 Needed.ONE_NODE);
+    }
+
+    /// Begins with the coordinator of a read's partition, which another node would have to ask or
+    /// wait for. Only a server that the user has named qualifies, since others may be out of reach.
+    ///
+    /// @param coordinator null if it is unknown
+    NodeSelector preferring(@Nullable Node coordinator) {
+        preferred = coordinator != null && nodes.isGiven(coordinator) ? coordinator : null;
+        return this;
     }
 
     /// {@return a selector for a request about a partition}

@@ -6,6 +6,7 @@ import io.ridgeline.api.v1.MemberStatus;
 import io.ridgeline.api.v1.PartitionCoordinator;
 import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.Outcome;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
@@ -31,6 +32,9 @@ public final class Nodes {
     private final CopyOnWriteArrayList<Node> nodes = new CopyOnWriteArrayList<>();
     private final Function<String, Node> factory;
 
+    /// The addresses that the user gave, see [#canonical].
+    private final Set<String> givenAddresses = new HashSet<>();
+
     private final PartitionBackoff partitionBackoff = new PartitionBackoff();
     private final Set<String> wrongAddresses = ConcurrentHashMap.newKeySet();
 
@@ -46,10 +50,23 @@ public final class Nodes {
         this.factory = factory;
         for (String address : addresses) {
             byAddress(address, factory);
+            givenAddresses.add(canonical(address));
         }
         if (nodes.isEmpty()) {
             throw new IllegalArgumentException("no server given");
         }
+    }
+
+    /// {@return whether the user has named a node}
+    boolean isGiven(Node node) {
+        return givenAddresses.contains(canonical(node.address));
+    }
+
+    /// A node on this machine advertises the number, and its user writes the name.
+    private static String canonical(String address) {
+        return address.startsWith("localhost:")
+                ? "127.0.0.1" + address.substring(address.indexOf(':'))
+                : address;
     }
 
     public List<Node> all() {

@@ -141,7 +141,7 @@ final class Jackson2Checks extends BeanDeserializerModifier {
                 SettableBeanProperty[] properties,
                 PropertyValueBuffer found)
                 throws IOException {
-            if (Arrays.stream(properties).anyMatch(it -> it != null && !found.hasParameter(it))) {
+            if (lacksAny(properties, found)) {
                 JacksonChecks.reportParameters(
                         context.getParser().getParsingContext().pathAsPointer().toString(),
                         getValueClass(),
@@ -152,6 +152,17 @@ final class Jackson2Checks extends BeanDeserializerModifier {
                         isIgnored);
             }
             return super.createFromObjectWith(context, properties, found);
+        }
+
+        /// A loop, since it runs for each object of each event.
+        private static boolean lacksAny(
+                SettableBeanProperty[] properties, PropertyValueBuffer found) {
+            for (SettableBeanProperty property : properties) {
+                if (property != null && !found.hasParameter(property)) {
+                    return true;
+                }
+            }
+            return false;
         }
 
         private static Parameter describe(

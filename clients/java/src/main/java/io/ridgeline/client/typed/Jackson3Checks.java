@@ -142,7 +142,7 @@ final class Jackson3Checks extends ValueDeserializerModifier {
                 DeserializationContext context,
                 SettableBeanProperty[] properties,
                 PropertyValueBuffer found) {
-            if (Arrays.stream(properties).anyMatch(it -> it != null && !found.hasParameter(it))) {
+            if (lacksAny(properties, found)) {
                 JacksonChecks.reportParameters(
                         context.getParser().streamReadContext().pathAsPointer().toString(),
                         getValueClass(),
@@ -153,6 +153,17 @@ final class Jackson3Checks extends ValueDeserializerModifier {
                         isIgnored);
             }
             return super.createFromObjectWith(context, properties, found);
+        }
+
+        /// A loop, since it runs for each object of each event.
+        private static boolean lacksAny(
+                SettableBeanProperty[] properties, PropertyValueBuffer found) {
+            for (SettableBeanProperty property : properties) {
+                if (property != null && !found.hasParameter(property)) {
+                    return true;
+                }
+            }
+            return false;
         }
 
         private static Parameter describe(

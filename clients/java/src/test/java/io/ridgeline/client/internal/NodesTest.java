@@ -63,6 +63,28 @@ class NodesTest {
         assertThat(preferred().address).isEqualTo("c");
     }
 
+    private NodeSelector readOf(int slot) {
+        return NodeSelector.ofSlot(nodes, () -> {}, slot)
+                .preferring(nodes.map().coordinatorOf(slot));
+    }
+
+    @Test
+    void aReadGoesToTheCoordinatorOnlyIfTheUserHasNamedIt() {
+        learnCoordinators("c", "learned");
+
+        assertThat(readOf(0).next(System.nanoTime())).hasToString("c");
+        assertThat(readOf(Slots.COUNT - 1).next(System.nanoTime())).hasToString("a");
+    }
+
+    @Test
+    void aReadAvoidsAShunnedCoordinator() {
+        learnCoordinators("c", "c");
+
+        Objects.requireNonNull(nodes.at("c")).setShunned(true);
+
+        assertThat(readOf(0).next(System.nanoTime())).hasToString("a");
+    }
+
     @Test
     void aRequestThatKeepsFailingReachesAllNodes() {
         learnCoordinators("c", "c");

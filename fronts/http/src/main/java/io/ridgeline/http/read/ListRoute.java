@@ -2,12 +2,10 @@ package io.ridgeline.http.read;
 
 import io.ridgeline.admin.json.ClientJson;
 import io.ridgeline.admin.json.JsonFields;
-import io.ridgeline.api.forms.Micros;
 import io.ridgeline.api.forms.StreamPager;
 import io.ridgeline.api.v1.AdminGrpc;
 import io.ridgeline.api.v1.ListStreamsRequest;
 import io.ridgeline.api.v1.ListStreamsResponse;
-import io.ridgeline.api.v1.StreamSummary;
 import io.ridgeline.client.StreamPage;
 import io.ridgeline.http.exchange.Exchange;
 import io.ridgeline.http.exchange.Parameters;
@@ -68,18 +66,10 @@ public final class ListRoute {
 
     private static JsonFields json(ListStreamsResponse page) {
         return new JsonFields()
-                .put("streams", page.getStreamsList(), ListRoute::summary)
+                .put(
+                        "streams",
+                        page.getStreamsList(),
+                        each -> ClientJson.of(StreamPage.Summary.of(each)))
                 .putOrNull("nextPageToken", page.getNextPageToken());
-    }
-
-    private static JsonFields summary(StreamSummary stream) {
-        return ClientJson.of(
-                new StreamPage.Summary(
-                        stream.getStream(),
-                        stream.getPartitionKey(),
-                        stream.getPartition(),
-                        stream.getLastVersion(),
-                        stream.getEvents(),
-                        Micros.toInstant(stream.getLastChangeMicros())));
     }
 }
