@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -152,6 +153,33 @@ class ShardLoopTest {
         QuietLoop.stop(loop);
 
         assertThat(applied).isEqualTo(IntStream.range(0, 300).boxed().toList());
+    }
+
+    @Test
+    void aReadRunsOnTheCallingThreadWhateverWasWrittenBefore() {
+        assertThat(write(2, SMALL)).isFalse();
+        Thread caller = Thread.currentThread();
+        CompletableFuture<Thread> ranOn = new CompletableFuture<>();
+
+        loop.submitOrRun(
+                new ShardInput() {
+                    @Override
+                    public void apply(Shard shard, long nowNanos) {
+                        ranOn.complete(Thread.currentThread());
+                    }
+
+                    @Override
+                    public int bytes() {
+                        return SMALL;
+                    }
+
+                    @Override
+                    public boolean isReadOnly() {
+                        return true;
+                    }
+                });
+
+        assertThat(ranOn.join()).isEqualTo(caller);
     }
 
     @Test
