@@ -1,5 +1,8 @@
 package io.ridgeline.benchmarks.features;
 
+import java.util.List;
+import java.util.ArrayList;
+import java.util.Locale;
 import io.ridgeline.benchmarks.comparison.PostgreSql;
 import io.ridgeline.benchmarks.comparison.RidgelineCluster;
 import io.ridgeline.benchmarks.process.Processes;
@@ -47,8 +50,8 @@ public final class FeatureTable implements Callable<Integer> {
     @Option(names = "--tephra", hidden = true, description = "Tephra's server.")
     Path tephra = Path.of("tephra-server");
 
-    @Option(names = "--inputs", description = "${COMPLETION-CANDIDATES} (${DEFAULT-VALUE}).")
-    Inputs inputs = Inputs.SMALL;
+    @Option(names = "--inputs", split = ",", paramLabel = "SET", description = "Some of ${COMPLETION-CANDIDATES}. The first gets the rates.")
+    List<Inputs> sets = List.of(Inputs.values());
 
     @Option(
             names = "--parts",
@@ -77,12 +80,40 @@ public final class FeatureTable implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
+        List<List<Rows.Row>> results = new ArrayList<>();
+        for (Inputs inputs : sets) {
+            results.add(measure(inputs));
+        }
+        print(results);
+        return 0;
+    }
+
+    private void print(List<List<Rows.Row>> results) {
+        System.out.print("| work | baseline | Ridgeline | the baseline | ratio |");
+        sets.stream().skip(1).forEach(set -> System.out.printf(" on %s inputs |", set.name().toLowerCase(Locale.ROOT)));
+        System.out.println("\n|" + " --- |".repeat(4 + sets.size()));
+        for (int i = 0; i < results.getFirst().size(); i++) {
+            System.out.print(results.getFirst().get(i).toMarkdown());
+            for (List<Rows.Row> further : results.subList(1, results.size())) {
+                System.out.printf(" **%.2f** |", further.get(i).ratio());
+            }
+            System.out.println();
+        }
+        System.out.print("| geometric mean | | | |");
+        for (List<Rows.Row> rows : results) {
+            double logarithm = rows.stream().mapToDouble(row -> Math.log(row.ratio())).average().orElse(0);
+            System.out.printf(" **%.2f** |", Math.exp(logarithm));
+        }
+        System.out.println();
+    }
+
+    private List<Rows.Row> measure(Inputs inputs) throws Exception {
         Path folder = readable(Files.createTempDirectory("ridgeline-bench"));
-        Rows rows = new Rows(seconds, wanted);
+        Rows rows = new Rows(inputs, seconds, wanted);
         try (PostgreSql server = new PostgreSql(subfolder(folder, "plain"), false);
                 EventTable plain = new EventTable(server.jdbcUrl())) {
             if (!EnumSet.of(Part.POSTGRES_STORAGE, Part.TEPHRA).containsAll(parts)) {
-                measureCluster(rows, subfolder(folder, "cluster"), plain);
+                measureCluster(rows, inputs, subfolder(folder, "cluster"), plain);
             }
             if (parts.contains(Part.POSTGRES_STORAGE)) {
                 String[] options = server.nodeOptions("ridgeline").toArray(String[]::new);
@@ -103,11 +134,10 @@ public final class FeatureTable implements Callable<Integer> {
         } finally {
             Processes.delete(folder);
         }
-        rows.printMean();
-        return 0;
+        return rows.results();
     }
 
-    private void measureCluster(Rows rows, Path folder, EventTable plain) throws Exception {
+    private void measureCluster(Rows rows, Inputs inputs, Path folder, EventTable plain) throws Exception {
         try (PostgreSql server = new PostgreSql(folder, true);
                 EventTable table = new EventTable(server.jdbcUrl());
                 RidgelineCluster cluster = start(folder, 3);

@@ -18,7 +18,7 @@ record HttpRows(Rows rows, Stores stores, int port) {
         String stream = inputs.prefix("http") + 0;
         String select = EventTable.SELECT_JSON + EventTable.OF_STREAM;
         rows.rates(
-                "HTTP: read of %,d events".formatted(events),
+                "HTTP: read of a long stream",
                 "SELECT as JSON",
                 _ -> Rows.require(events, get("/v1/streams/" + stream)),
                 _ -> table.query(select, row -> row.getString(1), stream),

@@ -105,7 +105,7 @@ record ReactionRows(
         stores.fill("fold", "", streams, FOLDED_EVENTS);
         String prefix = inputs.prefix("fold");
         int events = streams * FOLDED_EVENTS;
-        rows.cold(
+        rows.job(
                 "rebuild of a fold",
                 "SELECT, and upserts after each 1,000 events",
                 Unit.EVENTS,

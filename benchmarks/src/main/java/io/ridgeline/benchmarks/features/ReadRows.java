@@ -36,13 +36,13 @@ record ReadRows(Rows rows, Stores stores, Inputs inputs, RidgelineClient client,
                     }
                 };
         rows.rates(
-                "typed load of %,d events".formatted(events),
+                "typed load of a long stream",
                 "SELECT",
                 _ -> Rows.require(events, stores.uncached().load(ledger).state().orders()),
                 fold,
                 1);
         rows.rates(
-                "the last 10 of %,d events".formatted(events),
+                "the last 10 events of a long stream",
                 "SELECT",
                 _ ->
                         Rows.require(

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.regex.Pattern;
 
-/// Measures and prints the rows of the table. Both sides of a row warm up by the same rule, and
+/// Measures the rows of the table on one set of inputs. Both sides of a row warm up by the same rule, and
 /// then take turns.
 final class Rows {
     /// The most callers of a row.
@@ -25,7 +25,20 @@ final class Rows {
 
     private final double turnSeconds;
     private final Pattern wanted;
-    private final List<Double> ratios = new ArrayList<>();
+    private final int jobTurns;
+    private final List<Row> results = new ArrayList<>();
+
+    /// The medians of both sides.
+    record Row(String work, String baseline, Unit unit, double ourRate, double theirRate) {
+        double ratio() {
+            return ourRate / theirRate;
+        }
+
+        String toMarkdown() {
+            return "| %s | %s | %s | %s | **%.2f** |"
+                    .formatted(work, baseline, unit.show(ourRate), unit.show(theirRate), ratio());
+        }
+    }
 
     /// One call of a feature or of its baseline.
     interface Work {
@@ -54,11 +67,14 @@ final class Rows {
     }
 
     /// @param wanted selects rows by their first cell
-    Rows(double turnSeconds, Pattern wanted) {
+    Rows(Inputs inputs, double turnSeconds, Pattern wanted) {
         this.turnSeconds = turnSeconds;
         this.wanted = wanted;
-        System.out.println("| work | baseline | Ridgeline | the baseline | ratio |");
-        System.out.println("| --- | --- | --- | --- | --- |");
+        jobTurns = inputs == Inputs.LARGE ? 1 : TURNS;
+    }
+
+    List<Row> results() {
+        return results;
     }
 
     /// Measures calls without pauses, with each of some numbers of callers.
@@ -87,28 +103,28 @@ final class Rows {
 
     /// Measures without a warm-up, as is right for programs that start anew each time.
     void cold(String work, String baseline, Unit unit, Turn ours, Turn theirs) throws Exception {
+        measure(TURNS, work, baseline, unit, ours, theirs);
+    }
+
+    /// Does the same for a job whose time grows with the inputs. It runs once on the large ones.
+    void job(String work, String baseline, Unit unit, Turn ours, Turn theirs) throws Exception {
+        measure(jobTurns, work, baseline, unit, ours, theirs);
+    }
+
+    private void measure(int turns, String work, String baseline, Unit unit, Turn ours, Turn theirs)
+            throws Exception {
         if (!wanted.matcher(work).find()) {
             return;
         }
-        double[] ourRates = new double[TURNS];
-        double[] theirRates = new double[TURNS];
-        for (int turn = 0; turn < TURNS; turn++) {
+        double[] ourRates = new double[turns];
+        double[] theirRates = new double[turns];
+        for (int turn = 0; turn < turns; turn++) {
             ourRates[turn] = ours.rate();
             theirRates[turn] = theirs.rate();
         }
-        double our = median(ourRates);
-        double their = median(theirRates);
-        ratios.add(our / their);
-        System.out.printf(
-                "| %s | %s | %s | %s | **%.2f** |%n",
-                work, baseline, unit.show(our), unit.show(their), our / their);
-    }
-
-    void printMean() {
-        double logarithm = ratios.stream().mapToDouble(Math::log).average().orElse(0);
-        System.out.printf(
-                "| geometric mean of %d rows | | | | **%.2f** |%n",
-                ratios.size(), Math.exp(logarithm));
+        results.add(new Row(work, baseline, unit, median(ourRates), median(theirRates)));
+        // Standard output has nothing but the table.
+        System.err.println(results.getLast().toMarkdown());
     }
 
     /// Repeats a turn until two in a row were no faster than the best before them.

@@ -34,8 +34,8 @@ record ToolRows(Rows rows, Stores stores, Path ridgeline, String servers, Path p
                 Rows.counted(() -> psql("\\copy (" + SELECT_JSON + "order by position) to stdout"));
         String baseline = "`\\copy` as JSON";
         Turn read = Rows.counted(() -> run("read", "--all", "--json"));
-        rows.cold("`read --all --json`", baseline, Unit.EVENTS, read, copy);
-        rows.cold("`export`", baseline, Unit.EVENTS, Rows.counted(() -> run("export")), copy);
+        rows.job("`read --all --json`", baseline, Unit.EVENTS, read, copy);
+        rows.job("`export`", baseline, Unit.EVENTS, Rows.counted(() -> run("export")), copy);
         imports();
         appends();
         forwarding();
@@ -45,7 +45,7 @@ record ToolRows(Rows rows, Stores stores, Path ridgeline, String servers, Path p
     private void imports() throws Exception {
         String file = folder.resolve("events").toString();
         String copy = "\\copy event(id, stream, version, type, customer, data) from " + file;
-        rows.cold(
+        rows.job(
                 "`import`, 10 events a stream, interleaved",
                 "`\\copy`",
                 Unit.EVENTS,
@@ -134,7 +134,7 @@ record ToolRows(Rows rows, Stores stores, Path ridgeline, String servers, Path p
         Work post =
                 _ -> stores.table().query(select, row -> HttpRows.post(port, "/", row.getBytes(1)));
         try {
-            rows.cold(
+            rows.job(
                     "`group forward`, from its first request",
                     "SELECT, and a POST for each row",
                     Unit.EVENTS,
@@ -156,7 +156,7 @@ record ToolRows(Rows rows, Stores stores, Path ridgeline, String servers, Path p
     private void erasures() throws Exception {
         String prefix = stores.inputs().prefix("hook");
         AtomicInteger number = new AtomicInteger();
-        rows.cold(
+        rows.job(
                 "`erase --wait` of a stream",
                 "DELETE, VACUUM FULL",
                 Unit.MILLISECONDS,

@@ -35,6 +35,7 @@ public final class PerformanceReport {
                                     Scale.RATIO,
                                     "connections",
                                     List.of("KurrentDB's protocol", "gRPC", "HTTP"))),
+                    new Section("features", "--features", null),
                     new Section("bulk", "--bulk --seconds 3", null),
                     new Section("snapshots", "--snapshots --seconds 2", null),
                     new Section("kurrentdb", "--kurrentdb", null),
