@@ -206,8 +206,11 @@ class DatabaseFailoverTest {
                 .isInstanceOf(StorageException.class)
                 .hasMessageContaining(LOST);
         assertThatThrownBy(values::append).hasMessageContaining(LOST);
-        // The server would answer with version 0, which the next event would follow.
-        assertThatThrownBy(() -> events.log().lastVersion(stream)).hasMessageContaining(LOST);
+        // The server would answer with version 0, which the next event would follow. The cache has
+        // the right one, and a lookup that needs the server fails.
+        assertThat(events.log().lastVersion(stream)).isEqualTo(1);
+        StreamKey uncached = new StreamKey("other", "other");
+        assertThatThrownBy(() -> events.log().lastVersion(uncached)).hasMessageContaining(LOST);
         unaffected.append();
         assertThat(entries.restart()).isInstanceOf(Condition.Blank.class);
         assertThat(unaffected.restart()).isEqualTo(new Condition.Clean());
