@@ -127,7 +127,9 @@ record CommandRows(Rows rows, Stores stores, Inputs inputs, EventTable table) {
                                 EventTable.update(sql, INSERT, stores.insertFirst("decided"));
                             });
             rows.rates(
-                    matches == 20 ? "decision on 20 tagged events" : "decision on many tagged events",
+                    matches == 20
+                            ? "decision on 20 tagged events"
+                            : "decision on many tagged events",
                     "advisory lock, SELECT, INSERT",
                     decisions(stores, tag, matches),
                     theirs,

@@ -1,8 +1,5 @@
 package io.ridgeline.benchmarks.features;
 
-import java.util.List;
-import java.util.ArrayList;
-import java.util.Locale;
 import io.ridgeline.benchmarks.comparison.PostgreSql;
 import io.ridgeline.benchmarks.comparison.RidgelineCluster;
 import io.ridgeline.benchmarks.process.Processes;
@@ -12,7 +9,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
@@ -50,7 +50,11 @@ public final class FeatureTable implements Callable<Integer> {
     @Option(names = "--tephra", hidden = true, description = "Tephra's server.")
     Path tephra = Path.of("tephra-server");
 
-    @Option(names = "--inputs", split = ",", paramLabel = "SET", description = "Some of ${COMPLETION-CANDIDATES}. The first gets the rates.")
+    @Option(
+            names = "--inputs",
+            split = ",",
+            paramLabel = "SET",
+            description = "Some of ${COMPLETION-CANDIDATES}. The first gets the rates.")
     List<Inputs> sets = List.of(Inputs.values());
 
     @Option(
@@ -90,7 +94,10 @@ public final class FeatureTable implements Callable<Integer> {
 
     private void print(List<List<Rows.Row>> results) {
         System.out.print("| work | baseline | Ridgeline | the baseline | ratio |");
-        sets.stream().skip(1).forEach(set -> System.out.printf(" on %s inputs |", set.name().toLowerCase(Locale.ROOT)));
+        sets.stream()
+                .skip(1)
+                .forEach(set ->
+                        System.out.printf(" on %s inputs |", set.name().toLowerCase(Locale.ROOT)));
         System.out.println("\n|" + " --- |".repeat(4 + sets.size()));
         for (int i = 0; i < results.getFirst().size(); i++) {
             System.out.print(results.getFirst().get(i).toMarkdown());
@@ -101,7 +108,8 @@ public final class FeatureTable implements Callable<Integer> {
         }
         System.out.print("| geometric mean | | | |");
         for (List<Rows.Row> rows : results) {
-            double logarithm = rows.stream().mapToDouble(row -> Math.log(row.ratio())).average().orElse(0);
+            double logarithm =
+                    rows.stream().mapToDouble(row -> Math.log(row.ratio())).average().orElse(0);
             System.out.printf(" **%.2f** |", Math.exp(logarithm));
         }
         System.out.println();
@@ -137,7 +145,8 @@ public final class FeatureTable implements Callable<Integer> {
         return rows.results();
     }
 
-    private void measureCluster(Rows rows, Inputs inputs, Path folder, EventTable plain) throws Exception {
+    private void measureCluster(Rows rows, Inputs inputs, Path folder, EventTable plain)
+            throws Exception {
         try (PostgreSql server = new PostgreSql(folder, true);
                 EventTable table = new EventTable(server.jdbcUrl());
                 RidgelineCluster cluster = start(folder, 3);

@@ -12,8 +12,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.regex.Pattern;
 
-/// Measures the rows of the table on one set of inputs. Both sides of a row warm up by the same rule, and
-/// then take turns.
+/// Measures the rows of the table on one set of inputs. Both sides of a row warm up by the same
+/// rule, and then take turns.
 final class Rows {
     /// The most callers of a row.
     static final int CALLERS = 16;

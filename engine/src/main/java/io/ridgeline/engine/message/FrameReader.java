@@ -44,7 +44,8 @@ public final class FrameReader {
         return null;
     }
 
-    /// {@return whether the remaining messages only serve to find a read index} These write nothing, unless they tell of a new epoch. It skips the messages that it has looked at.
+    /// {@return whether the remaining messages only serve to find a read index} These write
+    /// nothing, unless they tell of a new epoch. It skips the messages that it has looked at.
     ///
     /// @throws MalformedDataException if it is damaged
     public boolean hasOnlyReads() {

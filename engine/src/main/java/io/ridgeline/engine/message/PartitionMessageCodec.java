@@ -76,7 +76,10 @@ final class PartitionMessageCodec {
 
     /// {@return whether a type of message only serves to find a read index}
     static boolean isRead(int type) {
-        return type == ROUND_REQUEST || type == ROUND_ANSWER || type == NodeMessageCodec.READ_FORWARD || type == NodeMessageCodec.READ_ANSWER;
+        return type == ROUND_REQUEST
+                || type == ROUND_ANSWER
+                || type == NodeMessageCodec.READ_FORWARD
+                || type == NodeMessageCodec.READ_ANSWER;
     }
 
     static Header header(ByteReader in) {

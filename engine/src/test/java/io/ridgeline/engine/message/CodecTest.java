@@ -393,7 +393,10 @@ class CodecTest {
                         assertThat(new FrameReader(ByteBuffer.wrap(frame(message))).hasOnlyReads())
                                 .as(name)
                                 .isEqualTo(
-                                        message instanceof RoundRequest || message instanceof RoundAnswer || message instanceof ReadIndexForward || message instanceof ReadIndexAnswer));
+                                        message instanceof RoundRequest
+                                                || message instanceof RoundAnswer
+                                                || message instanceof ReadIndexForward
+                                                || message instanceof ReadIndexAnswer));
     }
 
     @Test

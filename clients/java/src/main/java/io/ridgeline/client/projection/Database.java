@@ -1,17 +1,16 @@
 package io.ridgeline.client.projection;
 
-import java.util.Optional;
-import java.util.function.Predicate;
 import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.internal.Loggers;
 import java.io.Flushable;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Runs transactions in the schema of one version. Thread-safe.
@@ -77,7 +76,8 @@ final class Database {
             @Nullable Object[] arguments)
             throws Exception {
         return transactions.run((connection, pending) ->
-                SingleTripQuery.run(connection, schema(), isUtc, isOutdated, query, mapper, arguments));
+                SingleTripQuery.run(
+                        connection, schema(), isUtc, isOutdated, query, mapper, arguments));
     }
 
     /// The outcome of the transaction stands, so a failure only costs the connection.

@@ -169,7 +169,14 @@ final class PositionTables {
     /// Maps the columns [#COUNTS]. It asks for them by name, since PostgreSQL's driver confuses the
     /// columns of joined statements if `prepareThreshold` is −1.
     static Row countsOf(ResultSet row) throws SQLException {
-        return new Row(row.getInt("range_index"), row.getLong("generation"), row.getLong("writes"), -1, -1, Phase.BUILDING, "");
+        return new Row(
+                row.getInt("range_index"),
+                row.getLong("generation"),
+                row.getLong("writes"),
+                -1,
+                -1,
+                Phase.BUILDING,
+                "");
     }
 
     /// {@return some rows by their index} All callers lock them in that order.

@@ -1,7 +1,5 @@
 package io.ridgeline.client.projection;
 
-import java.util.Optional;
-import java.util.concurrent.atomic.AtomicInteger;
 import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.Position;
 import io.ridgeline.client.RidgelineClient;
@@ -12,9 +10,11 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -45,8 +45,8 @@ public sealed class ReadModel implements AutoCloseable permits Fold {
     /// A reader that fails this often right after a statement has succeeded has a mistake.
     private static final int READER_FAILURES_MAX = 3;
 
-    /// If this many queries in a row work only in separate steps, the driver or a pooler cannot take
-    /// a [SingleTripQuery]. It is more than the queries that one outage interrupts.
+    /// If this many queries in a row work only in separate steps, the driver or a pooler cannot
+    /// take a [SingleTripQuery]. It is more than the queries that one outage interrupts.
     private static final int DETOURS_MAX = 1_000;
 
     private final RidgelineClient client;
@@ -310,8 +310,9 @@ public sealed class ReadModel implements AutoCloseable permits Fold {
                         false,
                         sql -> {
                             if (isOutdated.test(PositionTables.readCounts(sql))) {
- throw new SQLRecoverableException("its database was emptied or restored");
-}
+                                throw new SQLRecoverableException(
+                                        "its database was emptied or restored");
+                            }
                             isChecked.set(true);
                             return reader.read(sql);
                         });

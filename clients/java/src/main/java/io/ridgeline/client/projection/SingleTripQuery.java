@@ -12,9 +12,9 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Sends PostgreSQL all statements of a query's transaction at once: it enters the schema, reads the
-/// counts of the ranges, runs the query and commits. A statement that writes fails, since it would
-/// be committed before the counts are checked.
+/// Sends PostgreSQL all statements of a query's transaction at once: it enters the schema, reads
+/// the counts of the ranges, runs the query and commits. A statement that writes fails, since it
+/// would be committed before the counts are checked.
 final class SingleTripQuery {
     private SingleTripQuery() {}
 
