@@ -104,6 +104,7 @@
     <archunit.version>1.5.0</archunit.version>
     <kurrentdb.version>1.1.0</kurrentdb.version>
     <aircompressor.version>2.0.3</aircompressor.version>
+    <httpcore5.version>5.4.4</httpcore5.version>
     <awssdk.version>2.59.7</awssdk.version>
     <cloudevents.version>4.0.2</cloudevents.version>
     <standardwebhooks.version>1.3.0</standardwebhooks.version>

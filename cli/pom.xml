@@ -55,6 +55,12 @@
       <artifactId>aircompressor</artifactId>
       <version>${aircompressor.version}</version>
     </dependency>
+    <!-- Sends webhooks on the handler's own thread. -->
+    <dependency>
+      <groupId>org.apache.httpcomponents.core5</groupId>
+      <artifactId>httpcore5</artifactId>
+      <version>${httpcore5.version}</version>
+    </dependency>
     <!-- Backups in S3. STS provides the credentials of roles, as on Kubernetes. -->
     <dependency>
       <groupId>software.amazon.awssdk</groupId>
@@ -92,34 +98,6 @@
       <artifactId>uplot</artifactId>
       <version>${uplot.version}</version>
       <scope>runtime</scope>
-    </dependency>
-    <!-- The event store in memory. -->
-    <dependency>
-      <groupId>io.ridgeline</groupId>
-      <artifactId>ridgeline-client</artifactId>
-      <version>${project.version}</version>
-      <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.awaitility</groupId>
-      <artifactId>awaitility</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.ridgeline</groupId>
-      <artifactId>ridgeline-spi-tck</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.junit.jupiter</groupId>
-      <artifactId>junit-jupiter</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.assertj</groupId>
-      <artifactId>assertj-core</artifactId>
-      <scope>test</scope>
     </dependency>
   </dependencies>
 
@@ -199,10 +177,72 @@
           </execution>
         </executions>
       </plugin>
+      <!-- After the shade plugin, since it changes that jar. -->
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>upgrade-class-files</id>
+            <phase>package</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>${java.home}/bin/java</executable>
+              <arguments>
+                <argument>-XX:TieredStopAtLevel=1</argument>
+                <argument>${project.basedir}/src/build/java/UpgradeClassFiles.java</argument>
+                <argument>${project.build.directory}/ridgeline-cli.jar</argument>
+                <argument>picocli</argument>
+              </arguments>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
     </plugins>
   </build>
 
   <profiles>
+    <!-- The exec plugin resolves all dependencies, but a quick build creates no jars with tests. -->
+    <profile>
+      <id>with-tests</id>
+      <activation>
+        <property>
+          <name>!quick</name>
+        </property>
+      </activation>
+      <dependencies>
+        <!-- The event store in memory. -->
+        <dependency>
+          <groupId>io.ridgeline</groupId>
+          <artifactId>ridgeline-client</artifactId>
+          <version>${project.version}</version>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.awaitility</groupId>
+          <artifactId>awaitility</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.ridgeline</groupId>
+          <artifactId>ridgeline-spi-tck</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.junit.jupiter</groupId>
+          <artifactId>junit-jupiter</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.assertj</groupId>
+          <artifactId>assertj-core</artifactId>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
     <!-- Only in a clone of Ridgeline itself. Elsewhere, the plugin would report the commit of an enclosing repository, and in a
          linked worktree that of the main one. -->
     <profile>

@@ -34,8 +34,13 @@ public final class InputFiles {
     /// {@return the text of a file in UTF-8 or UTF-16, without a byte order mark, and without white
     /// space around it}
     public static String text(Path file) throws IOException {
+        return text(file, bytes(file));
+    }
+
+    /// Like [#text(Path)], for the bytes that were read from a file.
+    public static String text(Path file, byte[] content) throws IOException {
         try {
-            return Encodings.decode(ByteBuffer.wrap(bytes(file))).strip();
+            return Encodings.decode(ByteBuffer.wrap(content)).strip();
         } catch (IOException e) {
             throw SystemErrors.naming(file, e);
         }

@@ -17,10 +17,18 @@ public final class ReceiverUrl {
     /// Replacing shorter parts, such as the value in `v=1`, would garble an answer.
     private static final int SECRET_CHARS_MIN = 4;
 
+    private static final int HTTP_PORT = 80;
+    private static final int HTTPS_PORT = 443;
+
     private final URI uri;
+    private final String target;
 
     private ReceiverUrl(URI uri) {
         this.uri = uri;
+        URI ascii = URI.create(uri.toASCIIString());
+        target =
+                (ascii.getRawPath().isEmpty() ? "/" : ascii.getRawPath())
+                        + (ascii.getRawQuery() == null ? "" : "?" + ascii.getRawQuery());
     }
 
     /// {@return an absolute URL with the scheme `http` or `https`}
@@ -48,8 +56,30 @@ public final class ReceiverUrl {
         return new ReceiverUrl(uri);
     }
 
-    URI uri() {
-        return uri;
+    boolean isSecure() {
+        return uri.getScheme().equalsIgnoreCase("https");
+    }
+
+    /// {@return the name or address, without the brackets of IPv6}
+    String host() {
+        return uri.getHost().replace("[", "").replace("]", "");
+    }
+
+    int port() {
+        return uri.getPort() < 0 ? defaultPort() : uri.getPort();
+    }
+
+    private int defaultPort() {
+        return isSecure() ? HTTPS_PORT : HTTP_PORT;
+    }
+
+    String hostHeader() {
+        return port() == defaultPort() ? uri.getHost() : uri.getHost() + ":" + port();
+    }
+
+    /// {@return the path and the query, in ASCII}
+    String target() {
+        return target;
     }
 
     /// {@return the credentials for basic authentication, in Base64}

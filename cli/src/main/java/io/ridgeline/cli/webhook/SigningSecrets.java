@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.StringJoiner;
@@ -32,7 +33,12 @@ public final class SigningSecrets {
     /// A pipe can be read only once.
     private final boolean isRereadable;
 
-    private List<SecretKeySpec> keys;
+    /// The content of the file from which the keys come.
+    private byte[] content;
+
+    /// Initialized, and only ever copied.
+    private List<Mac> keys;
+
     private String lastProblem = "";
 
     /// @param warnings gets each new problem of the file, after which the secrets stay as they are
@@ -41,28 +47,32 @@ public final class SigningSecrets {
         this.file = file;
         this.warnings = warnings;
         isRereadable = Files.isRegularFile(file);
-        keys = read(file);
+        content = InputFiles.bytes(file);
+        keys = parse(file, content);
     }
 
     /// {@return the header `webhook-signature`, with a signature for each secret}
     String sign(String id, long timestamp, byte[] body) {
         StringJoiner signatures = new StringJoiner(" ");
         try {
-            Mac mac = Mac.getInstance(ALGORITHM);
-            for (SecretKeySpec key : currentKeys()) {
-                mac.init(key);
+            for (Mac key : currentKeys()) {
+                Mac mac = (Mac) key.clone();
                 mac.update((id + "." + timestamp + ".").getBytes(StandardCharsets.UTF_8));
                 signatures.add("v1," + Base64.getEncoder().encodeToString(mac.doFinal(body)));
             }
-        } catch (GeneralSecurityException e) {
+        } catch (CloneNotSupportedException e) {
             throw new IllegalStateException(e);
         }
         return signatures.toString();
     }
 
-    private synchronized List<SecretKeySpec> currentKeys() {
+    private synchronized List<Mac> currentKeys() {
         try {
-            keys = isRereadable ? read(file) : keys;
+            byte[] current = isRereadable ? InputFiles.bytes(file) : content;
+            if (!Arrays.equals(current, content)) {
+                keys = parse(file, current);
+                content = current;
+            }
             lastProblem = "";
         } catch (IOException e) {
             String problem = SystemErrors.describe(e);
@@ -74,9 +84,9 @@ public final class SigningSecrets {
         return keys;
     }
 
-    private static List<SecretKeySpec> read(Path file) throws IOException {
-        List<SecretKeySpec> keys = new ArrayList<>();
-        for (String line : InputFiles.text(file).lines().map(String::strip).toList()) {
+    private static List<Mac> parse(Path file, byte[] content) throws IOException {
+        List<Mac> keys = new ArrayList<>();
+        for (String line : InputFiles.text(file, content).lines().map(String::strip).toList()) {
             if (!line.isEmpty() && !line.startsWith("#")) {
                 keys.add(decode(file, "secret " + (keys.size() + 1), line));
             }
@@ -88,7 +98,7 @@ public final class SigningSecrets {
         return keys;
     }
 
-    private static SecretKeySpec decode(Path file, String name, String line) throws IOException {
+    private static Mac decode(Path file, String name, String line) throws IOException {
         if (line.startsWith("whsk_") || line.startsWith("whpk_")) {
             throw invalid(file, name + " is an asymmetric key, which is not supported");
         }
@@ -106,7 +116,13 @@ public final class SigningSecrets {
                     "%s has %d bytes, expected at least %d on one line"
                             .formatted(name, key.length, BYTES_MIN));
         }
-        return new SecretKeySpec(key, ALGORITHM);
+        try {
+            Mac mac = Mac.getInstance(ALGORITHM);
+            mac.init(new SecretKeySpec(key, ALGORITHM));
+            return mac;
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     private static IOException invalid(Path file, String cause) {

@@ -27,6 +27,22 @@ class ReceiverUrlTest {
                 .hasMessageNotContaining("hush");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "http://example.org, example.org, 80, example.org, /",
+        "HTTPS://a:b@example.org:443?v=1, example.org, 443, example.org, /?v=1",
+        "https://[::1]:8/ü/a%2Fb?ä, ::1, 8, [::1]:8, /%C3%BC/a%2Fb?%C3%A4"
+    })
+    void aRequestHasTheHostAndAnAsciiTarget(
+            String text, String host, int port, String header, String target) {
+        ReceiverUrl url = ReceiverUrl.parse(text);
+
+        assertThat(url.host()).isEqualTo(host);
+        assertThat(url.port()).isEqualTo(port);
+        assertThat(url.hostHeader()).isEqualTo(header);
+        assertThat(url.target()).isEqualTo(target);
+    }
+
     @Test
     void onlyTheOriginIsPrinted() {
         ReceiverUrl url =
