@@ -16,6 +16,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -200,6 +202,23 @@ class CommandsTest {
 
     @Nested
     class ReadAndGet {
+        @Test
+        void printALongStreamCompletelyAndInOrder() {
+            List<String> values =
+                    IntStream.range(0, 300).mapToObj(i -> i + "x".repeat(5_000)).toList();
+            String lines =
+                    values.stream()
+                            .map(
+                                    "{\"stream\":\"long\",\"type\":\"T\",\"data\":\"%s\"}\n"
+                                            ::formatted)
+                            .collect(Collectors.joining());
+            assertThat(CommandRun.of(server.address(), lines, Set.of(), "import").exit()).isZero();
+
+            assertThat(good("read", "--stream", "long").lines())
+                    .map(line -> line.replaceFirst("^\\{.*\"data\":\"([^\"]*)\".*}$", "$1"))
+                    .isEqualTo(values);
+        }
+
         @Test
         void printEveryField() {
             good(

@@ -60,7 +60,7 @@ public record CloudEventJson(
             json.writeStringField("source", "/v1/streams/" + pathSegment(stream));
             json.writeStringField("type", type);
             json.writeStringField("subject", stream);
-            json.writeStringField("time", created.toString());
+            json.writeStringField("time", IsoTimes.format(created));
             json.writeStringField(
                     "datacontenttype", contentType.isEmpty() ? "application/json" : contentType);
         }

@@ -13,9 +13,8 @@ import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Locale;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -55,18 +54,14 @@ public final class JsonText {
 
     /// {@return the decoded text; null if the bytes are not valid UTF-8}
     public static @Nullable String utf8(ByteBuffer bytes) {
-        // The decoder is much faster with an array, which a read-only buffer hides.
-        ByteBuffer copy = ByteBuffer.allocate(bytes.remaining()).put(bytes.duplicate()).flip();
-        try {
-            return StandardCharsets.UTF_8
-                    .newDecoder()
-                    .onMalformedInput(CodingErrorAction.REPORT)
-                    .onUnmappableCharacter(CodingErrorAction.REPORT)
-                    .decode(copy)
-                    .toString();
-        } catch (CharacterCodingException e) {
-            return null;
-        }
+        byte[] copy = new byte[bytes.remaining()];
+        bytes.get(bytes.position(), copy);
+        String text = new String(copy, StandardCharsets.UTF_8);
+        // Malformed bytes become this character, and are then encoded differently.
+        return text.indexOf('\uFFFD') < 0
+                        || Arrays.equals(copy, text.getBytes(StandardCharsets.UTF_8))
+                ? text
+                : null;
     }
 
     /// {@return the text if the bytes are exactly one JSON value on one line, or else null}
@@ -122,7 +117,7 @@ public final class JsonText {
 
     /// {@return whether a text is exactly one JSON value, with optional whitespace around it}
     public static boolean isValue(String text) {
-        if (text.startsWith("\uFEFF")) {
+        if (text.isEmpty() || text.startsWith("\uFEFF")) {
             // The library skips a byte order mark, which is not valid JSON.
             return false;
         }

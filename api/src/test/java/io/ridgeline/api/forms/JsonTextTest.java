@@ -59,6 +59,13 @@ class JsonTextTest {
     }
 
     @Test
+    void mayContainTheReplacementCharacter() {
+        assertThat(JsonText.utf8(bytes("a\uFFFD"))).isEqualTo("a\uFFFD");
+        // The beginning of a longer character has the same length.
+        assertThat(JsonText.utf8(bytes("😀").limit(3))).isNull();
+    }
+
+    @Test
     void isFormattedWithoutChangingNumbers() {
         assertThat(JsonText.pretty("{\"a\":12345678901234567890.10,\"b\":[]}", "  "))
                 .isEqualTo("  {\n    \"a\" : 12345678901234567890.10,\n    \"b\" : [ ]\n  }");

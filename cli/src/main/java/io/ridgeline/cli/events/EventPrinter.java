@@ -1,6 +1,6 @@
 package io.ridgeline.cli.events;
 
-import io.ridgeline.admin.json.JsonLines;
+import io.ridgeline.cli.output.EventLines;
 import io.ridgeline.cli.output.Terminal;
 import io.ridgeline.client.RecordedEvent;
 
@@ -8,14 +8,14 @@ import io.ridgeline.client.RecordedEvent;
 public final class EventPrinter {
     private final Terminal terminal;
     private final boolean json;
-    private final JsonLines lines;
+    private final EventLines lines;
     private final EventFormatter text;
 
     public EventPrinter(Terminal terminal, boolean json) {
         this.terminal = terminal;
         this.json = json;
         terminal.keepOutputPrivate();
-        this.lines = new JsonLines(terminal.out());
+        this.lines = new EventLines(terminal.out());
         this.text = new EventFormatter(terminal.outStyle());
     }
 

@@ -1,8 +1,8 @@
 package io.ridgeline.cli.load;
 
 import io.ridgeline.admin.json.JsonFields;
-import io.ridgeline.admin.json.JsonLines;
 import io.ridgeline.cli.command.ClientCommand;
+import io.ridgeline.cli.output.EventLines;
 import io.ridgeline.cli.output.Progress;
 import io.ridgeline.client.ClusterCalls;
 import io.ridgeline.client.EventIterator;
@@ -30,7 +30,7 @@ public final class ExportCommand extends ClientCommand {
     @Override
     public Integer call() {
         terminal().keepOutputPrivate();
-        JsonLines lines = new JsonLines(terminal().out());
+        EventLines lines = new EventLines(terminal().out());
         try (RidgelineClient client = connect();
                 Progress progress = Progress.start(terminal(), !common.json, "events exported")) {
             List<JsonFields> tombstones = new ArrayList<>(unwrittenTombstones(client));
@@ -81,7 +81,7 @@ public final class ExportCommand extends ClientCommand {
     }
 
     /// {@return the number of placeholders of lost events, which belong to no stream of a client}
-    private long printEvents(EventIterator events, JsonLines lines, Progress progress) {
+    private long printEvents(EventIterator events, EventLines lines, Progress progress) {
         long lost = 0;
         while (events.hasNext()) {
             RecordedEvent event = events.next();
@@ -102,7 +102,7 @@ public final class ExportCommand extends ClientCommand {
 
     /// Prints the timers as they were at the end of the events, since they go on firing meanwhile.
     private static void printTimers(
-            RidgelineClient client, String checkpoint, JsonLines lines, Progress progress) {
+            RidgelineClient client, String checkpoint, EventLines lines, Progress progress) {
         client.timers().list().atCheckpoint(checkpoint).stream()
                 .forEach(timer -> progress.printing(() -> lines.print(TimerLine.of(timer))));
     }

@@ -1,8 +1,10 @@
 package io.ridgeline.admin.json;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.io.SerializedString;
 import io.ridgeline.api.forms.CloudEventJson;
 import io.ridgeline.api.forms.Ids;
+import io.ridgeline.api.forms.IsoTimes;
 import io.ridgeline.api.forms.JsonText;
 import io.ridgeline.api.forms.Micros;
 import io.ridgeline.client.RecordedEvent;
@@ -32,6 +34,16 @@ public record EventJson(
         List<Tag> tags,
         Instant created,
         int schemaId) {
+    // The names that every event has are encoded once.
+    private static final SerializedString ID = new SerializedString("id");
+    private static final SerializedString STREAM = new SerializedString("stream");
+    private static final SerializedString VERSION = new SerializedString("version");
+    private static final SerializedString PARTITION = new SerializedString("partition");
+    private static final SerializedString SEQUENCE = new SerializedString("sequence");
+    private static final SerializedString ORDINAL = new SerializedString("ordinal");
+    private static final SerializedString COMMIT_TIME = new SerializedString("commitTime");
+    private static final SerializedString TYPE = new SerializedString("type");
+    private static final SerializedString TIMESTAMP = new SerializedString("timestamp");
 
     /// {@return the JSON of an event of the client}
     public static EventJson of(RecordedEvent event) {
@@ -84,25 +96,34 @@ public record EventJson(
     /// Writes the event as an object without line breaks.
     public void write(JsonGenerator json) throws IOException {
         json.writeStartObject();
-        json.writeStringField("id", id.toString());
-        json.writeStringField("stream", stream);
-        json.writeNumberField("version", version);
-        json.writeNumberField("partition", Integer.toUnsignedLong(partition));
-        json.writeNumberField("sequence", sequence);
+        json.writeFieldName(ID);
+        json.writeString(id.toString());
+        json.writeFieldName(STREAM);
+        json.writeString(stream);
+        json.writeFieldName(VERSION);
+        json.writeNumber(version);
+        json.writeFieldName(PARTITION);
+        json.writeNumber(Integer.toUnsignedLong(partition));
+        json.writeFieldName(SEQUENCE);
+        json.writeNumber(sequence);
         // A string, since JavaScript and jq would round the number.
-        json.writeStringField("ordinal", Long.toString(ordinal));
+        json.writeFieldName(ORDINAL);
+        json.writeString(Long.toString(ordinal));
 
         if (commitTime != null) {
-            json.writeStringField("commitTime", commitTime.toString());
+            json.writeFieldName(COMMIT_TIME);
+            json.writeString(IsoTimes.format(commitTime));
         }
-        json.writeStringField("type", type);
+        json.writeFieldName(TYPE);
+        json.writeString(type);
         if (!contentType.isEmpty()) {
             json.writeStringField("contentType", contentType);
         }
         value(json, "data", data);
         value(json, "metadata", metadata);
         tags(json, tags);
-        json.writeStringField("timestamp", created.toString());
+        json.writeFieldName(TIMESTAMP);
+        json.writeString(IsoTimes.format(created));
         if (schemaId != 0) {
             json.writeNumberField("schemaId", Integer.toUnsignedLong(schemaId));
         }

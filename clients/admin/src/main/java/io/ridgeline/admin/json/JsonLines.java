@@ -1,7 +1,6 @@
 package io.ridgeline.admin.json;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.util.MinimalPrettyPrinter;
 import io.ridgeline.api.forms.JsonText;
 import io.ridgeline.client.RecordedEvent;
 import java.io.IOException;
@@ -20,7 +19,7 @@ public final class JsonLines {
             throw new UncheckedIOException(e);
         }
         json.disable(JsonGenerator.Feature.FLUSH_PASSED_TO_STREAM);
-        json.setPrettyPrinter(new MinimalPrettyPrinter(""));
+        json.setRootValueSeparator(null);
     }
 
     /// Prints an object.
