@@ -71,6 +71,8 @@ add_cli_options() {
       # Too short for the optimizing compiler to be worthwhile.
       limit_cli_heap 256m
       cli_options+=(-XX:TieredStopAtLevel=1)
+      # Otherwise, the JVM compiles all methods that were hot in the training run. Later versions may lack the option.
+      case $java_version in 25* | 26*) cli_options+=(-XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining) ;; esac
       ;;
   esac
   cli_options+=(${more[@]+"${more[@]}"})

@@ -36,6 +36,7 @@ import io.ridgeline.cli.server.CommonOptions;
 import io.ridgeline.cli.server.ServerCommand;
 import io.ridgeline.cli.server.ServerTree;
 import io.ridgeline.cli.timer.TimerCommand;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Supplier;
@@ -137,7 +138,10 @@ public final class Ridgeline implements Runnable, Supplier<Terminal> {
     public static void main(String[] arguments) {
         // Messages are English, and some are stored or parsed, so numbers have ASCII digits.
         Locale.setDefault(Locale.Category.FORMAT, Locale.ROOT);
-        if (System.getProperty("org.graalvm.nativeimage.imagecode") != null) {
+        // Otherwise, picocli searches the jar for Groovy.
+        System.setProperty("picocli.disable.closures", "true");
+        boolean isNative = System.getProperty("org.graalvm.nativeimage.imagecode") != null;
+        if (isNative) {
             // A native executable would have to unpack Netty's library first, which takes longer
             // than most commands.
             System.setProperty("io.netty.transport.noNative", "true");
@@ -151,7 +155,18 @@ public final class Ridgeline implements Runnable, Supplier<Terminal> {
             System.exit(new ErrorReporter(terminal, json).usage(String.valueOf(e.getMessage())));
             return;
         }
-        System.exit(run(terminal, decoded));
+        Runnable awaitLibraries =
+                isNative || !mayConnect(decoded) ? () -> {} : LibraryPreload.start();
+        int exit = run(terminal, awaitLibraries, decoded);
+        awaitLibraries.run();
+        System.exit(exit);
+    }
+
+    private static boolean mayConnect(String... arguments) {
+        List<String> words = List.of(arguments);
+        return !words.isEmpty()
+                && Collections.disjoint(words, List.of("--help", "-h", "--version", "-V"))
+                && !words.getFirst().equals("completion");
     }
 
     /// {@return the tree of all commands}
@@ -202,6 +217,10 @@ public final class Ridgeline implements Runnable, Supplier<Terminal> {
     ///
     /// @return the exit code
     public static int run(Terminal terminal, String... arguments) {
+        return run(terminal, () -> {}, arguments);
+    }
+
+    private static int run(Terminal terminal, Runnable afterParsing, String... arguments) {
         boolean json = wantsJson(arguments);
         ErrorReporter errors = new ErrorReporter(terminal, json);
         terminal.reportAsJson(json);
@@ -223,7 +242,10 @@ public final class Ridgeline implements Runnable, Supplier<Terminal> {
                                         terminal.outStyle() == Style.COLOURED
                                                 ? CommandLine.Help.Ansi.ON
                                                 : CommandLine.Help.Ansi.OFF))
-                        .setExecutionStrategy(Ridgeline::execute)
+                        .setExecutionStrategy(parsed -> {
+                            afterParsing.run();
+                            return execute(parsed);
+                        })
                         .setParameterExceptionHandler((wrong, given) -> errors.usage(wrong))
                         .setExecutionExceptionHandler(
                                 (failed, at, parsed) -> errors.failed(failed, at.getCommandSpec()));

@@ -28,4 +28,10 @@ public record ServerList(String addresses, boolean tls) {
         }
         return new ServerList(String.join(",", addresses), tls);
     }
+
+    /// Picocli calls it for every value, and the generated one takes milliseconds to link.
+    @Override
+    public String toString() {
+        return addresses;
+    }
 }

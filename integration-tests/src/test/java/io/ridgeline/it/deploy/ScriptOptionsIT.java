@@ -78,7 +78,8 @@ class ScriptOptionsIT {
 
     private String program(Command command) throws IOException {
         List<String> options = options(command);
-        return options.get(options.indexOf("-jar") + 1).replaceAll(".*/ridgeline-|\\.jar", "");
+        int jar = Math.max(options.indexOf("-jar"), options.indexOf("-cp")) + 1;
+        return options.get(jar).replaceAll(".*/ridgeline-|\\.jar", "");
     }
 
     @Test
