@@ -63,9 +63,7 @@ public final class CommandTraining {
         String server = " --server " + arguments[1];
         Files.write(
                 folder.resolve("events"),
-                IntStream.range(0, IMPORTED_EVENTS)
-                        .mapToObj(CommandTraining::event)
-                        .toList());
+                IntStream.range(0, IMPORTED_EVENTS).mapToObj(CommandTraining::event).toList());
         Files.writeString(folder.resolve("secret"), "whsec_" + "A".repeat(32));
         ServerSocket receiver = new ServerSocket(0, 0, InetAddress.ofLiteral("127.0.0.1"));
         Thread.ofPlatform().daemon().start(() -> receive(receiver));
