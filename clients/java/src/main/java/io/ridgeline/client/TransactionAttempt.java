@@ -240,6 +240,11 @@ final class TransactionAttempt {
                 || areUnchanged.stream().allMatch(BooleanSupplier::getAsBoolean);
     }
 
+    /// {@return whether all states that came from a cache are still the latest}
+    boolean areCachedStatesLatest() {
+        return loaded.values().stream().allMatch(each -> !each.isFromCache || each.isLatest());
+    }
+
     /// {@return whether a state from a cache is outdated in a way that the commit might not notice}
     /// Nodes check for erasures, trims and skips only in the stream of a key's first event, and
     /// only for the state that was loaded first.

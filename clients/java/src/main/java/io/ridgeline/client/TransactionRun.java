@@ -1,5 +1,6 @@
 package io.ridgeline.client;
 
+import io.ridgeline.api.forms.ErrorKinds;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -34,7 +35,18 @@ final class TransactionRun {
             for (int count = 1; ; turns.takeAll()) {
                 TransactionAttempt attempt =
                         new TransactionAttempt(client, id, turns, metadata, usesCaches);
-                RuntimeException refusal = runBody(attempt);
+                RuntimeException refusal;
+                try {
+                    refusal = runBody(attempt);
+                } catch (RidgelineException e) {
+                    // An outdated state may have led the body to a call that cannot succeed.
+                    if (ErrorKinds.isTemporary(e.code().name())
+                            || attempt.areCachedStatesLatest()) {
+                        throw e;
+                    }
+                    usesCaches = false;
+                    continue;
+                }
                 if (turns.hasMissed() && restarts++ < RESTARTS_MAX) {
                     continue;
                 }

@@ -45,6 +45,7 @@ import org.jspecify.annotations.Nullable;
 /// waits for its client or for another node does not hold a thread. Thread-safe.
 public final class ReadService {
     private static final int LISTINGS_MAX = 2;
+    private static final int LISTING_FETCHES_MAX = 16;
 
     private final NodeContext node;
     private final ReadSettings settings;
@@ -60,6 +61,9 @@ public final class ReadService {
     private final ShortReadsCall.Threads shortReadThreads;
     private final ShortReadsCall.Threads fetchingThreads;
     private final BlockingCalls listings;
+
+    /// Apart from the threads of reads, which a listing could otherwise occupy all at once.
+    private final Executor listingFetches;
 
     /// Counted apart, so that a node that does not answer delays no local listing.
     private final BlockingCalls fetchingListings =
@@ -87,6 +91,7 @@ public final class ReadService {
                         "searches for streams",
                         LISTINGS_MAX,
                         node.threads().pool("listing", LISTINGS_MAX));
+        listingFetches = node.threads().pool("listing-fetch", LISTING_FETCHES_MAX);
         MergeBuffers buffers = new MergeBuffers(readAhead);
         PageReadAhead nextPages =
                 new PageReadAhead(
@@ -289,7 +294,7 @@ public final class ReadService {
         BlockingCalls calls = scope.equals(here) ? listings : fetchingListings;
         return calls.run(() -> {
             StreamListing listing = new StreamListing(parsed, caller);
-            new ListingFreshness(readIndexes, anywhere.executor(), settings.timeout())
+            new ListingFreshness(readIndexes, listingFetches, settings.timeout())
                     .await(parsed, scope.partitions());
             return listing.read(scope.partitions(), node.addresses());
         });

@@ -300,6 +300,12 @@ public final class ShardLoop implements Ports {
             while (input != null) {
                 long startedAt = System.nanoTime();
                 apply(input, startedAt);
+                if (input.isReadOnly() && bucket.isDirty()) {
+                    // It has told of a new epoch. The owner ends this turn, as the disk may be
+                    // slow.
+                    mailbox.add((_, _) -> {});
+                    return;
+                }
                 finishTurn(startedAt, input.appends(), input.bytes());
                 turns++;
                 // Inputs that arrived during the sync, mostly the acknowledgement of a peer.

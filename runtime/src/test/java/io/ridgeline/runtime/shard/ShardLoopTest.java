@@ -158,28 +158,19 @@ class ShardLoopTest {
     @Test
     void aReadRunsOnTheCallingThreadWhateverWasWrittenBefore() {
         assertThat(write(2, SMALL)).isFalse();
-        Thread caller = Thread.currentThread();
         CompletableFuture<Thread> ranOn = new CompletableFuture<>();
 
-        loop.submitOrRun(
-                new ShardInput() {
-                    @Override
-                    public void apply(Shard shard, long nowNanos) {
-                        ranOn.complete(Thread.currentThread());
-                    }
+        loop.submitOrRun(new Reading(() -> ranOn.complete(Thread.currentThread())));
 
-                    @Override
-                    public int bytes() {
-                        return SMALL;
-                    }
+        assertThat(ranOn.join()).isEqualTo(Thread.currentThread());
+    }
 
-                    @Override
-                    public boolean isReadOnly() {
-                        return true;
-                    }
-                });
+    @Test
+    void aReadThatHasWrittenLeavesTheSyncToTheOwner() {
+        loop.submitOrRun(new Reading(log::write));
 
-        assertThat(ranOn.join()).isEqualTo(caller);
+        await().until(() -> !log.syncs.isEmpty());
+        assertThat(log.syncs).doesNotContain(Thread.currentThread());
     }
 
     @Test
@@ -249,6 +240,23 @@ class ShardLoopTest {
 
         await().until(() -> log.written == log.done && log.done == 4 + threads * each);
         assertThat(log.overlaps).isZero();
+    }
+
+    private record Reading(Runnable onApplied) implements ShardInput {
+        @Override
+        public void apply(Shard shard, long nowNanos) {
+            onApplied.run();
+        }
+
+        @Override
+        public int bytes() {
+            return SMALL;
+        }
+
+        @Override
+        public boolean isReadOnly() {
+            return true;
+        }
     }
 
     private record Writing(RecordingLog log, int appends, int bytes, Runnable onApplied)

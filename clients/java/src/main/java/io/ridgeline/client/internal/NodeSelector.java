@@ -34,6 +34,10 @@ public final class NodeSelector {
 
     private boolean fetches;
     private boolean anyFailed;
+
+    /// A refused read says nothing about the route of writes.
+    private boolean isRead;
+
     private int failures;
     private long failedAtNanos;
 
@@ -136,6 +140,7 @@ public final class NodeSelector {
     /// @param coordinator null if it is unknown
     NodeSelector preferring(@Nullable Node coordinator) {
         preferred = coordinator != null && nodes.isGiven(coordinator) ? coordinator : null;
+        isRead = true;
         return this;
     }
 
@@ -198,7 +203,7 @@ public final class NodeSelector {
     boolean failed(Node node, Failure failure) {
         failures++;
         failedAtNanos = System.nanoTime();
-        if (node == preferred && failure.code() != ErrorCode.LOCKED) {
+        if (node == preferred && !isRead && failure.code() != ErrorCode.LOCKED) {
             nodes.unroute(node);
         }
         preferred = null;

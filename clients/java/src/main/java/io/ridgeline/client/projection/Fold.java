@@ -40,7 +40,12 @@ public final class Fold<S> extends ReadModel {
     /// @param partitionKey the partition key of the stream; empty if it is the stream's name
     public Optional<S> get(String stream, String partitionKey) {
         StreamId id = new StreamId(stream, partitionKey.isEmpty() ? stream : partitionKey);
-        return handler.find(id, this);
+        return query(
+                        "SELECT state FROM states WHERE id = ?",
+                        row -> handler.decode(row.getString(1)),
+                        id.digest())
+                .stream()
+                .findFirst();
     }
 
     /// {@return the streams that have no state, because some of their events are missing}

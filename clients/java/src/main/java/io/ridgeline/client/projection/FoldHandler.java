@@ -322,18 +322,8 @@ final class FoldHandler<S, E> implements Definition.Handler {
         return new String(bytes, StandardCharsets.UTF_8);
     }
 
-    private S decode(String text) {
+    S decode(String text) {
         return json.read(text.getBytes(StandardCharsets.UTF_8), stateClass);
-    }
-
-    Optional<S> find(StreamId id, ReadModel model) {
-        return model
-                .query(
-                        "SELECT state FROM states WHERE id = ?",
-                        row -> decode(row.getString(1)),
-                        id.digest())
-                .stream()
-                .findFirst();
     }
 
     static List<Source.OneStream> lostStreams(Tables sql) throws SQLException {

@@ -15,12 +15,17 @@ import org.jspecify.annotations.Nullable;
 /// The events that one session has committed in the cluster order. They often show that the tables
 /// include a write, so that nobody has to ask the group. Thread-safe.
 final class OwnCommits {
-    /// After this time, the group is asked: the write may have no event for this projection, or
-    /// another instance may have got it.
-    private static final long PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+    /// The group is asked once the session has been idle for this time: the write may have no event
+    /// for this projection, or another instance may have got it.
+    private static final long IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    /// The same for a busy session. Asking earlier would only take processor time from it.
+    private static final long BUSY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private final Lock lock = new ReentrantLock();
     private final Condition committed = lock.newCondition();
+
+    private volatile boolean isApplying;
 
     // Guarded by the lock.
     private final Map<Integer, Position.Place> newest = new HashMap<>();
@@ -29,6 +34,11 @@ final class OwnCommits {
 
     /// Whether the last write that a caller has waited for was committed here.
     private boolean isWorthWaiting;
+
+    /// Notes whether the session is working on a batch.
+    void setApplying(boolean value) {
+        isApplying = value;
+    }
 
     /// Notes a transaction that has succeeded.
     void add(UUID ofEvents, List<RangeHandler.Event> events) {
@@ -61,13 +71,12 @@ final class OwnCommits {
         }
         lock.lock();
         try {
-            long nanos =
-                    isWorthWaiting
-                            ? Math.min(
-                                    PATIENCE_NANOS, TimeUnit.NANOSECONDS.convert(deadline.left()))
-                            : 0;
-            while (!includes(write) && nanos > 0) {
-                nanos = committed.awaitNanos(nanos);
+            long nanos = Math.min(BUSY_NANOS, TimeUnit.NANOSECONDS.convert(deadline.left()));
+            for (boolean goesOn = isWorthWaiting; goesOn && nanos > 0 && !includes(write); ) {
+                long pause = Math.min(nanos, IDLE_NANOS);
+                long left = committed.awaitNanos(pause);
+                nanos -= pause - left;
+                goesOn = left > 0 || isApplying;
             }
             isWorthWaiting = includes(write);
             return isWorthWaiting;

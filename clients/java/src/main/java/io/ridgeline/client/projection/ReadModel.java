@@ -49,6 +49,9 @@ public sealed class ReadModel implements AutoCloseable permits Fold {
     /// take a [SingleTripQuery]. It is more than the queries that one outage interrupts.
     private static final int DETOURS_MAX = 1_000;
 
+    /// The state of a statement that has run into its timeout, which a second attempt would double.
+    private static final String CANCELLED = "57014";
+
     private final RidgelineClient client;
     private final Definition definition;
     private final Database database;
@@ -245,6 +248,7 @@ public sealed class ReadModel implements AutoCloseable permits Fold {
 
     /// {@return the rows of an SQL query on the tables of this version} The query runs in a new
     /// transaction, and waits while the model is not ready or the database is down; see [#read].
+    /// After a failure, the mapper may get the same rows again.
     ///
     /// @param <T> the type of a row
     public <T extends @Nullable Object> List<T> query(
@@ -266,7 +270,8 @@ public sealed class ReadModel implements AutoCloseable permits Fold {
         } catch (Exception e) {
             failure = e;
         }
-        if (failure instanceof SQLException && deadline.isOver()) {
+        if (failure instanceof SQLException known
+                && (deadline.isOver() || CANCELLED.equals(known.getSQLState()))) {
             throw cannotRead(SqlFailures.mayPass(failure), failure);
         }
         // The separate steps of a read tell the causes of a failure apart.

@@ -178,6 +178,7 @@ final class Session implements RangeHandler {
     @Override
     public void onEvents(List<Event> events, Delivery delivery) throws Exception {
         writing.lock();
+        commits.setApplying(true);
         try {
             for (int repeats = 0; !commit(events, delivery.isReplay(), repeats); repeats++) {
                 LOG.log(
@@ -187,6 +188,7 @@ final class Session implements RangeHandler {
             }
             storeProgress();
         } finally {
+            commits.setApplying(false);
             writing.unlock();
         }
     }

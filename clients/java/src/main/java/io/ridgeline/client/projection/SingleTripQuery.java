@@ -68,7 +68,7 @@ final class SingleTripQuery {
             PreparedStatement statement, Tables.RowMapper<T> mapper) throws SQLException {
         try (ResultSet rows = statement.getResultSet()) {
             if (rows == null) {
-                throw new SQLException("the statement is no query");
+                throw new SQLException("the statement is not a query");
             }
             return Tables.map(rows, mapper);
         }

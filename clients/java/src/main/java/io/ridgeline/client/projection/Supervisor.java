@@ -83,8 +83,8 @@ final class Supervisor implements Session.Listener, FreshStartListener {
 
     private final Lock stepping = new ReentrantLock();
 
-    /// Whether the group has lost events, in its latest status.
-    private volatile boolean hasGap;
+    /// Whether the group may have lost events: its latest status says so, or did not arrive.
+    private volatile boolean mayHaveGap;
 
     // Changed under the lock.
     private volatile @Nullable Session session;
@@ -362,13 +362,14 @@ final class Supervisor implements Session.Listener, FreshStartListener {
         try {
             note(client.groups().status(definition.group()));
         } catch (RidgelineException e) {
+            mayHaveGap = true;
             LOG.log(System.Logger.Level.DEBUG, definition + " cannot check its group", e);
         }
     }
 
     private void note(GroupStatus group) {
         reportedSkips = group.clusterSkippedEvents();
-        hasGap = !group.gap().isEmpty();
+        mayHaveGap = !group.gap().isEmpty();
     }
 
     /// Waits until the tables include a write. It asks the group unless this instance commits it.
@@ -376,7 +377,7 @@ final class Supervisor implements Session.Listener, FreshStartListener {
         Session current = session;
         if (current != null && current.commits().await(write, deadline)) {
             noticeSkips();
-            if (!hasGap) {
+            if (!mayHaveGap) {
                 return;
             }
         }

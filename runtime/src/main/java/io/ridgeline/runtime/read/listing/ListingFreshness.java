@@ -11,11 +11,11 @@ import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
@@ -32,19 +32,30 @@ public record ListingFreshness(ReadIndexes readIndexes, Executor fetches, Durati
                 request.getWholeName()
                         ? partitions.allOfKey(request.getPrefix())
                         : partitions.partitions(List.of());
+        List<CompletableFuture<ReadIndex>> fetched =
+                searched.stream()
+                        .filter(each -> canGrow(each) && partitions.isFetched(each))
+                        .map(this::fetch)
+                        .toList();
+        try {
+            awaitLocal(
+                    searched.stream()
+                            .filter(each -> canGrow(each) && !partitions.isFetched(each))
+                            .toList());
+            for (CompletableFuture<ReadIndex> index : fetched) {
+                ReadIndex.UpTo _ = index.join().orThrow();
+            }
+        } finally {
+            // After a refusal, the fetches that have not begun would only occupy the threads.
+            fetched.forEach(index -> index.cancel(false));
+        }
+    }
+
+    private void awaitLocal(List<Partition> asked) {
         Semaphore answers = new Semaphore(0);
         CallReadIndexes local = new CallReadIndexes(readIndexes, answers::release);
         long deadlineNanos = System.nanoTime() + timeout.toNanos();
-        List<Partition> asked = new ArrayList<>();
-        List<CompletableFuture<ReadIndex>> fetched = new ArrayList<>();
-        for (Partition each : searched) {
-            if (canGrow(each) && partitions.isFetched(each)) {
-                fetched.add(fetch(each));
-            } else if (canGrow(each)) {
-                local.requireLatest(each, null, -1, deadlineNanos);
-                asked.add(each);
-            }
-        }
+        asked.forEach(each -> local.requireLatest(each, null, -1, deadlineNanos));
         while (!local.areKnown()) {
             // The engine answers by the deadline, unless its shard has stopped.
             if (!acquire(answers, deadlineNanos + timeout.toNanos())) {
@@ -55,9 +66,6 @@ public record ListingFreshness(ReadIndexes readIndexes, Executor fetches, Durati
                                 .orElse(asked.getFirst());
                 throw new RefusedException(PartitionRefusals.unreadable(silent.id()));
             }
-        }
-        for (CompletableFuture<ReadIndex> index : fetched) {
-            ReadIndex.UpTo _ = index.join().orThrow();
         }
     }
 
@@ -86,6 +94,14 @@ public record ListingFreshness(ReadIndexes readIndexes, Executor fetches, Durati
                         return new ReadIndex.Refused(e.refusal());
                     }
                 },
-                fetches);
+                this::start);
+    }
+
+    private void start(Runnable fetch) {
+        try {
+            fetches.execute(fetch);
+        } catch (RejectedExecutionException _) {
+            throw new RefusedException(Refusal.stopping());
+        }
     }
 }
