@@ -19,8 +19,12 @@ final class Rows {
     static final int CALLERS = 16;
 
     private static final int TURNS = 3;
-    private static final int WARM_UPS_MAX = 8;
-    private static final double WARM_GAIN = 1.05;
+
+    /// The JVM optimizes a method after about this many calls, however long they take.
+    private static final int WARM_UP_CALLS = 5_000;
+
+    private static final double WARM_UP_SECONDS_MIN = 1.5;
+    private static final double WARM_UP_SECONDS_MAX = 6;
     private static final int PACED_CALLS = 25;
 
     private final double turnSeconds;
@@ -92,7 +96,7 @@ final class Rows {
         cold(work + ", at a low rate", baseline, Unit.MILLISECONDS, paced(ours), paced(theirs));
     }
 
-    /// Measures each side once its rate has stopped rising.
+    /// Measures each side after a warm-up.
     void warm(String work, String baseline, Unit unit, Turn ours, Turn theirs) throws Exception {
         if (wanted.matcher(work).find()) {
             warmUp(ours);
@@ -127,13 +131,15 @@ final class Rows {
         System.err.println(results.getLast().toMarkdown());
     }
 
-    /// Repeats a turn until two in a row were no faster than the best before them.
     private static void warmUp(Turn turn) throws Exception {
-        double best = 0;
-        for (int count = 0, flat = 0; count < WARM_UPS_MAX && flat < 2; count++) {
+        double calls = 0;
+        double seconds = 0;
+        while (seconds < (calls < WARM_UP_CALLS ? WARM_UP_SECONDS_MAX : WARM_UP_SECONDS_MIN)) {
+            long began = System.nanoTime();
             double rate = turn.rate();
-            flat = rate > best * WARM_GAIN ? 0 : flat + 1;
-            best = Math.max(best, rate);
+            double elapsed = (System.nanoTime() - began) / 1e9;
+            calls += rate * elapsed;
+            seconds += elapsed;
         }
     }
 
