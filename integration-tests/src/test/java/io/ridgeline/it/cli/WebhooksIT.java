@@ -557,6 +557,7 @@ class WebhooksIT {
                 .generate(
                         new CertificateRequest()
                                 .withName("receiver")
+                                .withCN("receiver")
                                 .withFormats(List.of(Format.PKCS12, Format.PEM))
                                 .withPassword("password")
                                 .withSubjectAlternativeName("IP:127.0.0.1"));
@@ -573,16 +574,25 @@ class WebhooksIT {
         url = url.replace("http:", "https:");
         append("tls-a");
         group("tls").attempts(1).create();
+        String authority = " --receiver-ca " + folder.resolve("receiver-ca.crt");
 
-        try (Command.Running member = start("tls")) {
+        assertTlsFails("tls");
+        // The certificate is trusted, but does not have this name.
+        url = url.replace("127.0.0.1", "localhost");
+        assertTlsFails("tls" + authority);
+        url = url.replace("localhost", "127.0.0.1");
+
+        forward("tls --count 1" + authority);
+        assertNothingHasFailed("tls");
+    }
+
+    private void assertTlsFails(String arguments) throws IOException {
+        try (Command.Running member = start(arguments)) {
             until(() -> member.err().contains("TLS has failed"));
             member.terminate();
             member.await(PATIENCE);
         }
         assertThat(receivers.getLast().requests()).isEmpty();
-
-        forward("tls --count 1 --receiver-ca " + folder.resolve("receiver-ca.crt"));
-        assertNothingHasFailed("tls");
     }
 
     @Test
