@@ -1,5 +1,6 @@
 package io.ridgeline.benchmarks.comparison;
 
+import io.ridgeline.admin.Admin;
 import io.ridgeline.benchmarks.process.Processes;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.launcher.ChildProcess;
@@ -13,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -49,7 +51,7 @@ public final class RidgelineCluster implements AutoCloseable {
         command.addAll(List.of(options));
         command.add("--json");
         child = Processes.startNodes(Processes.withOutput(command, folder.resolve("nodes")));
-        this.nodes = Processes.awaitNodes(child);
+        this.nodes = new ArrayList<>(Processes.awaitNodes(child));
     }
 
     /// Starts the nodes of a checkout once its caches of the JVM are trained, which would disturb
@@ -63,6 +65,17 @@ public final class RidgelineCluster implements AutoCloseable {
                         checkout.resolve("ridgeline").toString(),
                         "--version"));
         return new RidgelineCluster(checkout, folder, nodes, seconds, 0);
+    }
+
+    /// Makes a follower the first node. Otherwise chance would decide whether readers and HTTP
+    /// begin at the coordinator, which is faster.
+    public void putCoordinatorLast() {
+        try (RidgelineClient client = connect()) {
+            // It waits for the first takeover.
+            client.append("first").event("Started", "{}").send();
+            String coordinator = Admin.of(client).layout().partitions().getFirst().coordinator();
+            nodes.sort(Comparator.comparing(node -> node.name().equals(coordinator)));
+        }
     }
 
     /// {@return the addresses of all nodes, as the client library takes them}

@@ -196,7 +196,11 @@ record CommandRows(Rows rows, Stores stores, Inputs inputs, EventTable table) {
             rows.rates(
                     "plain read of " + kib + " KiB",
                     "SELECT",
-                    _ -> stores.client().read(Source.stream(stream)).first().orElseThrow(),
+                    _ ->
+                            Rows.require(
+                                    1,
+                                    stores.client().read(Source.stream(stream)).first().stream()
+                                            .count()),
                     _ -> Rows.require(1, table.read("where stream = ? and version = 0", stream)),
                     1);
         }

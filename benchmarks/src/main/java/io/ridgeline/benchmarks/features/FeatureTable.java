@@ -177,7 +177,14 @@ public final class FeatureTable implements Callable<Integer> {
     }
 
     private RidgelineCluster start(Path folder, int nodes, String... options) throws IOException {
-        return new RidgelineCluster(root, folder, nodes, 0, 0, options);
+        RidgelineCluster cluster = new RidgelineCluster(root, folder, nodes, 0, 0, options);
+        try {
+            cluster.putCoordinatorLast();
+            return cluster;
+        } catch (RuntimeException e) {
+            cluster.close();
+            throw e;
+        }
     }
 
     private static Path subfolder(Path folder, String name) throws IOException {

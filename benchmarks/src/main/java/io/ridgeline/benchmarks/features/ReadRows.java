@@ -72,7 +72,7 @@ record ReadRows(Rows rows, Stores stores, Inputs inputs, RidgelineClient client,
         rows.rates(
                 "lookup by id",
                 "SELECT",
-                _ -> client.get(any(ourIds)).orElseThrow(),
+                _ -> Rows.require(1, client.get(any(ourIds)).stream().count()),
                 _ -> Rows.require(1, table.read("where id = ?", any(theirIds))),
                 1);
         String list =

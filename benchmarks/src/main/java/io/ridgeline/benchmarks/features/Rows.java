@@ -46,7 +46,7 @@ final class Rows {
 
     /// One call of a feature or of its baseline.
     interface Work {
-        /// @param caller the number of the calling thread, from 0
+        /// Takes the number of the calling thread, from 0.
         void run(int caller) throws Exception;
     }
 

@@ -7,6 +7,7 @@ import io.ridgeline.benchmarks.features.Rows.Turn;
 import io.ridgeline.benchmarks.features.Rows.Unit;
 import io.ridgeline.benchmarks.features.Rows.Work;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -19,7 +20,6 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
-import java.util.stream.IntStream;
 
 /// The rows for the command line, beside `psql`. The times include the start of each program.
 ///
@@ -69,34 +69,31 @@ record ToolRows(Rows rows, Stores stores, Path ridgeline, String servers, Path p
         int events = streams * IMPORTED_PER_STREAM;
         return () -> {
             String prefix = Inputs.unique(stores.inputs().prefix("import"));
-            Iterable<String> lines =
-                    IntStream.range(0, events)
-                                    .mapToObj(i -> line.apply(prefix + i % streams, i / streams))
-                            ::iterator;
-            Files.write(folder.resolve("events"), lines);
+            try (PrintWriter file =
+                    new PrintWriter(Files.newBufferedWriter(folder.resolve("events")))) {
+                for (int i = 0; i < events; i++) {
+                    file.println(line.apply(prefix + i % streams, i / streams));
+                }
+            }
             return Rows.once(events, load).rate();
         };
     }
 
     private void appends() throws Exception {
         String data = Shop.text(stores.inputs().order());
-        String insert =
-                "insert into event(id, stream, version, data) values (gen_random_uuid(), '%s', 0, convert_to('%s', 'UTF8'))";
+        Work append =
+                _ -> run("append", Inputs.unique("cli-"), "--type", Shop.TYPE, "--data", data);
+        Work insert =
+                _ ->
+                        psql(
+                                "insert into event(id, stream, version, data) values (gen_random_uuid(), '%s', 0, convert_to('%s', 'UTF8'))"
+                                        .formatted(Inputs.unique("cli-"), data));
         rows.cold(
                 "`append`",
                 "`psql` with INSERT",
                 Unit.MILLISECONDS,
-                Rows.once(
-                        1,
-                        _ ->
-                                run(
-                                        "append",
-                                        Inputs.unique("cli-"),
-                                        "--type",
-                                        Shop.TYPE,
-                                        "--data",
-                                        data)),
-                Rows.once(1, _ -> psql(insert.formatted(Inputs.unique("cli-"), data))));
+                Rows.once(1, append),
+                Rows.once(1, insert));
     }
 
     private void forwarding() throws Exception {
