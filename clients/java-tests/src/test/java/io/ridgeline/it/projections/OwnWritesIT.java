@@ -2,7 +2,6 @@ package io.ridgeline.it.projections;
 
 import static io.ridgeline.it.projections.Accounts.assertFails;
 import static io.ridgeline.it.projections.Accounts.execute;
-import static io.ridgeline.it.projections.Accounts.valueOf;
 import static io.ridgeline.it.projections.Accounts.valuesOnAllConnections;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -77,7 +76,7 @@ class OwnWritesIT {
         ReadModel second = accounts.start(pool, 1, false);
         String settings =
                 "SELECT current_setting('search_path') || current_setting('transaction_read_only')";
-        String before = valueOf(pool, settings);
+        String before = Accounts.valueOf(pool, settings);
 
         for (int round = 1; round <= 12; round++) {
             for (String account : List.of("a", "b", "c")) {
