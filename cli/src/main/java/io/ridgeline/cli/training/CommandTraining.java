@@ -82,7 +82,7 @@ public final class CommandTraining {
 
     private static String event(int number) {
         return """
-        {"stream":"imported-%d","type":"Paid","tags":{"shop":"s"},"data":{"number":%d,"lines":[{"title":"a book"}]}}\
+        {"stream":"imported-%s","type":"Paid","tags":{"shop":"s"},"data":{"number":%s,"lines":[{"title":"a book"}]}}\
         """
                 .formatted(number % IMPORTED_STREAMS, number);
     }
