@@ -29,7 +29,8 @@ public record ServerList(String addresses, boolean tls) {
         return new ServerList(String.join(",", addresses), tls);
     }
 
-    /// Picocli calls it for every value, and the generated one takes milliseconds to link.
+    /// Returns the addresses. A record's generated `toString` takes milliseconds to link, and
+    /// picocli calls this method for every value.
     @Override
     public String toString() {
         return addresses;

@@ -33,8 +33,8 @@ final class SingleTripQuery {
             Tables.RowMapper<T> mapper,
             @Nullable Object[] arguments)
             throws SQLException {
-        // The outer join applies the settings exactly once, whatever the number of ranges. The line
-        // break ends a comment.
+        // The outer join applies the settings exactly once, whatever the number of ranges.
+        // The line break after the user's query ends any SQL comment on its last line.
         String text =
                 "WITH settings AS (SELECT "
                         + Dialect.postgresSettings(isUtc)
