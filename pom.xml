@@ -85,8 +85,8 @@
     <!-- A node or command starts without relocating the start-up cache, and with less memory to touch. Higher thresholds for the
          compiler do not pay off: they keep a cluster's heartbeats in the interpreter. -->
     <test.processes>${test.jit} -XX:ArchiveRelocationMode=0 -XX:NewSize=24m</test.processes>
-    <!-- The tags of the tests that do not run. -Pci and -Plong add those with their name. -->
-    <test.excluded>ci,long</test.excluded>
+    <!-- The tags of the tests that do not run. -Pci adds those with its name, and -Plong all. -->
+    <test.excluded>ci,slow,long</test.excluded>
     <test.excluded.unit>${test.excluded}</test.excluded.unit>
     <test.excluded.it>${test.excluded}</test.excluded.it>
     <!-- A test that hangs fails with a dump of all threads. -Plong lifts the limit. -->
@@ -685,7 +685,7 @@
     <profile>
       <id>ci</id>
       <properties>
-        <test.excluded>long</test.excluded>
+        <test.excluded>slow,long</test.excluded>
         <skipCaches>${skipITs}</skipCaches>
       </properties>
       <modules>

@@ -19,6 +19,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 /// The example moves from Axon's JPA storage in PostgreSQL to Ridgeline: one dependency, one
 /// address, and an import.
 @Tag("ci")
+@Tag("slow")
 class MigrationIT {
     private static final long EVENTS_PER_RUN = 12;
 

@@ -5,6 +5,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 @Tag("ci")
+@Tag("slow")
 class Axon5KillIT extends OfficialSuite {
     @RegisterExtension
     static final CoordinatorKiller KILLER =

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The connector in a real worker with exactly-once support, and a real broker.
 @Tag("ci")
+@Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ExactlyOnceIT {
     private static final String[] EXACTLY_ONCE = {"exactly.once.support", "required"};

@@ -24,6 +24,7 @@ import org.testcontainers.images.builder.ImageFromDockerfile;
 @DirtiesContext
 @EnabledIf(value = "hasDocker", disabledReason = LibraryContainerIT.NO_DOCKER)
 @Tag("ci")
+@Tag("slow")
 class LibraryContainerIT {
     static final String NO_DOCKER = "Testcontainers is not tested: no Docker API is available";
 

@@ -25,10 +25,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The steps of `docs/operating/tls.md`, from a cluster of the previous release with logins and
 /// without TLS.
+@Tag("slow")
 @Processes
 class MoveToTlsIT {
     private static final Duration PATIENCE = Duration.ofMinutes(2);

@@ -44,6 +44,7 @@ import software.amazon.awssdk.services.s3.model.ObjectVersion;
 
 /// Backups in a real S3 server on loopback.
 @Tag("ci")
+@Tag("slow")
 class BackupS3IT {
     private static final Duration PATIENCE = Duration.ofMinutes(3);
 

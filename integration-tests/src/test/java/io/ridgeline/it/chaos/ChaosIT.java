@@ -35,6 +35,7 @@ class ChaosIT {
     }
 
     @Test
+    @Tag("slow")
     void consumerGroupsCountEachEventOnceDespiteFaults() throws Exception {
         run(
                 "groups",
@@ -44,11 +45,13 @@ class ChaosIT {
 
     /// One node stores its data in PostgreSQL, and the other two in files.
     @Test
+    @Tag("slow")
     void differentStoragesKeepTheirPromisesDespiteFaults() throws Exception {
         run("mixed", 3, TestEnvironment.setting("it.chaos.mixed.seconds", 20), true);
     }
 
     @Test
+    @Tag("slow")
     void transfersBetweenPartitionsAddUpDespiteFaults() throws Exception {
         run(
                 "transfers",

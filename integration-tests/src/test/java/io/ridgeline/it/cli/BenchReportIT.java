@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Runs the mixed benchmark and a very short report on a cluster of `ridgeline dev`.
+@Tag("slow")
 @Processes
 class BenchReportIT {
     private static final Duration PATIENCE = Duration.ofMinutes(5);

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 
 /// Runs the examples for Python and TypeScript as their READMEs say, while their node is killed.
 @Tag("ci")
+@Tag("slow")
 class GrpcExamplesIT {
     private static final Duration PATIENCE = Duration.ofMinutes(3);
     private static final Path EXAMPLES = TestEnvironment.root().resolve("examples");

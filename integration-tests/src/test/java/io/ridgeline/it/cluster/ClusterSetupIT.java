@@ -45,6 +45,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 /// A cluster with encryption and logins from the folders of `cluster init`, and its users.
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("ci")
+@Tag("slow")
 class ClusterSetupIT {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final Path FOLDER = TestEnvironment.folder(ClusterSetupIT.class, "cluster");

@@ -48,6 +48,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Commands of operators on a cluster of three nodes. Each test leaves all nodes running.
+@Tag("slow")
 @Processes
 class OperationsIT {
     private static final Duration PATIENCE = Duration.ofSeconds(60);

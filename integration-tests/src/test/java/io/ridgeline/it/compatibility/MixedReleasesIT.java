@@ -21,9 +21,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Clients and nodes of this release together with those of the previous one.
+@Tag("slow")
 @Processes
 class MixedReleasesIT {
     private static final Duration PATIENCE = Duration.ofMinutes(2);

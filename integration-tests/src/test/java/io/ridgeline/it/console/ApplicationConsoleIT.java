@@ -56,6 +56,7 @@ import org.junit.jupiter.api.Test;
 /// The console's views for the developers of an application, in a real browser, on one node with
 /// logins. The reader and the writer are limited to the streams of `shop-`.
 @Tag("ci")
+@Tag("slow")
 class ApplicationConsoleIT {
     private static final Path FOLDER = TestEnvironment.folder(ApplicationConsoleIT.class, "node");
     private static final Duration PATIENCE = Duration.ofSeconds(60);

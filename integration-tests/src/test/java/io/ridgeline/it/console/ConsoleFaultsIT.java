@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// The console claims nothing that it cannot know. The browser reaches n1 through a link that can
 /// be cut.
 @Tag("ci")
+@Tag("slow")
 @Processes
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ConsoleFaultsIT {

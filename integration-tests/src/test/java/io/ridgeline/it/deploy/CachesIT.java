@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// The start script creates the ahead-of-time caches of the JVM in a training run.
 @Tag("ci")
+@Tag("slow")
 class CachesIT {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 
 /// Runs the three containers of `deploy/compose.yaml`.
 @Tag("ci")
+@Tag("slow")
 class ContainerIT {
     private static final String PROJECT = "ridgeline-it";
     private static final Duration PATIENCE = Duration.ofMinutes(2);

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 /// file system except for the data. The environment variables are those of a Kubernetes service
 /// named `ridgeline`.
 @Tag("ci")
+@Tag("slow")
 class EnvironmentIT {
     /// Runs its arguments with a read-only root file system, if this user is allowed to.
     private static final String READ_ONLY =

@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// The chart in `deploy/helm`. [KubernetesIT] runs the pods of the Kustomize base, which the
 /// chart's defaults must equal.
 @Tag("ci")
+@Tag("slow")
 class HelmIT {
     private static final Path DEPLOY = TestEnvironment.root().resolve("dist/deploy");
     private static final YAMLMapper YAML = new YAMLMapper();

@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// The steps of the manual, against the real API server and controllers of Kubernetes. No pod runs:
 /// the tests report pods as ready, as a kubelet would.
 @Tag("ci")
+@Tag("slow")
 class MajorityIT {
     private static final Path MANUAL =
             TestEnvironment.root().resolve("docs/operating/kubernetes.md");

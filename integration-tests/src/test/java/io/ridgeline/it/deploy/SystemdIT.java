@@ -18,6 +18,7 @@ import org.junit.jupiter.api.TestInfo;
 /// Tests `deploy/systemd/ridgeline.service` without installing it. The paths of an installation are
 /// replaced by those of the build and of the test.
 @Tag("ci")
+@Tag("slow")
 class SystemdIT {
     private Path folder;
     private Path unit;

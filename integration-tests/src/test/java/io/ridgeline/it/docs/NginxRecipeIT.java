@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 
 /// Three nodes behind nginx, with the configuration of the manual.
 @Tag("ci")
+@Tag("slow")
 class NginxRecipeIT {
     private static final Path PAGE = TestEnvironment.root().resolve("docs/operating/nginx.md");
     private static final Duration PATIENCE = Duration.ofMinutes(2);

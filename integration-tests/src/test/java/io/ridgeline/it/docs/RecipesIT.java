@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Runs the recipes for PostgreSQL and DuckDB as they are written.
 @Tag("ci")
+@Tag("slow")
 class RecipesIT {
     private static final Path PAGES = TestEnvironment.root().resolve("docs/migrating");
 

@@ -39,6 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Nodes that start from a copy of their data, which may be older (H20, H22).
 @Tag("ci")
+@Tag("slow")
 class CopiedVolumeIT {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Test;
 
 /// Every kind of call succeeds while a node is frozen, from a new client and from one that has been
 /// using that node. The clients would wait for an hour, so no timeout comes to their aid.
+@Tag("slow")
 @Processes
 class FrozenNodeIT {
     private static final Duration NEVER = Duration.ofHours(1);

@@ -37,10 +37,12 @@ import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Makes the coordinator of three nodes sick, or restarts it, while a client writes. Each sickness
 /// has a node of its own, and n3 has the automatic handover turned off.
+@Tag("slow")
 @Processes
 class SickHostIT {
     private static final Duration PATIENCE = Duration.ofSeconds(90);

@@ -16,9 +16,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The check for forgotten keys during a rolling upgrade, with one replica of each partition.
+@Tag("slow")
 @Processes
 class ForgottenKeysUpgradeIT {
     private static final Duration PATIENCE = Duration.ofMinutes(1);

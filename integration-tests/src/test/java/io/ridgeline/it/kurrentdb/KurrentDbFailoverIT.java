@@ -41,9 +41,11 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The published clients of KurrentDB with three nodes, one of which is killed.
+@Tag("slow")
 @Processes
 class KurrentDbFailoverIT {
     private static final Duration PATIENCE = Duration.ofMinutes(2);

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 
 /// Follows `docs/operating/buckets.md`.
 @Tag("ci")
+@Tag("slow")
 class ChangeBucketsIT {
     private static final int STREAMS = 40;
 

@@ -81,6 +81,7 @@ import org.junit.jupiter.api.function.Executable;
 /// permitted requests. The stored things stay, so that they add up. Each test also runs alone.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("slow")
 @Processes
 class FullNodeIT {
     private static final int MIB = 1 << 20;

@@ -18,11 +18,13 @@ import java.time.Instant;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Runs the background jobs and the long calls of a node with the default heap: over events of the
 /// largest size, which together exceed that heap, and over very many small ones.
+@Tag("slow")
 @Processes
 class LargeJobsIT {
     private static final Duration PATIENCE = Duration.ofMinutes(3);

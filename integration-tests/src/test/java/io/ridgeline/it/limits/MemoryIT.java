@@ -60,6 +60,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.ThrowingConsumer;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -67,6 +68,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// A node with the default heap survives any number of clients, whatever they do, and continues to
 /// serve the others.
+@Tag("slow")
 @Processes
 class MemoryIT {
     private static final String APPEND = "ridgeline.v1.EventStore/Append";

@@ -17,9 +17,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
 /// Runs random operations and faults on real nodes and on a model, and compares the two.
+@Tag("slow")
 @Processes
 class ModelIT {
     /// One for each kind of cluster. Together, they have every operation.

@@ -59,10 +59,12 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Causes faults on three nodes, and finds them as an operator would. Each test begins with n1 as
 /// the coordinator of everything.
+@Tag("slow")
 @Processes
 class MonitoringIT {
     private static final Duration PATIENCE = Duration.ofSeconds(60);

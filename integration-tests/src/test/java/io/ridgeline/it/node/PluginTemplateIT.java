@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Follows the README of the plugin template as it is written, from an empty folder to a node that
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Test;
 ///
 /// Maven finds the contracts in a new local repository, as after `./mvnw install`. Everything else
 /// comes from the repository of this build, so the test needs no network.
+@Tag("slow")
 @Processes
 class PluginTemplateIT {
     private static final Path ROOT = TestEnvironment.root();

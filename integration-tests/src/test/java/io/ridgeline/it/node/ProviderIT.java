@@ -22,9 +22,11 @@ import java.util.jar.Manifest;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Compiles a third-party provider against the SPI alone, and installs it by copying its jar.
+@Tag("slow")
 @Processes
 class ProviderIT {
     private static final String EVERY_REPLICA =

@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// The Maven repository in the archive, which `clients/build deploy` has filled as it would a
 /// company's, and the examples that are built against it.
 @Tag("ci")
+@Tag("slow")
 class PublishedLibrariesIT {
     private static final Path ROOT = TestEnvironment.root();
     private static final String GROUP = "io/ridgeline";

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Follows the tutorial as it is written, with nothing but the archive. The connector's
 /// `ExactlyOnceIT` has its last step.
 @Tag("ci")
+@Tag("slow")
 class TutorialIT {
     /// A block with commands, or with the content of the file that its label names.
     private static final Pattern STEP =

@@ -21,12 +21,14 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
 /// A node whose files are not in the page cache.
 @EnabledOnOs(OS.LINUX)
+@Tag("slow")
 @Processes
 class ColdStoreIT {
     private static final int STREAMS = 400;

@@ -27,10 +27,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Kills and restarts a node with much data (`-Dit.restart.events=`). The times are printed, but
 /// not checked.
+@Tag("slow")
 @Processes
 class RestartIT {
     private static final int BATCH = 500;

@@ -45,6 +45,7 @@ import org.junit.jupiter.api.TestInfo;
 
 /// Runs `examples/tickets` on three nodes, and kills it together with a node. No seat may be sold
 /// twice, or stay reserved.
+@Tag("slow")
 @Processes
 class TicketsExampleIT {
     private static final Duration PATIENCE = Duration.ofMinutes(2);

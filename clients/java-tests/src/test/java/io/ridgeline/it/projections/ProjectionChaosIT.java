@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Test;
 /// Three [instances][Instance] go through kills, freezes, an outage of PostgreSQL, a split and a
 /// new release, while they and a further writer append.
 @Tag("ci")
+@Tag("slow")
 class ProjectionChaosIT {
     private static final int ROUNDS_BETWEEN_FAULTS = 10;
 

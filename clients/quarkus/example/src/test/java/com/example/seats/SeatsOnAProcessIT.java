@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Tag;
 @QuarkusTest
 @TestProfile(SeatsOnAProcessIT.WithCommand.class)
 @Tag("ci")
+@Tag("slow")
 class SeatsOnAProcessIT extends SeatsIT {
     public static class WithCommand implements QuarkusTestProfile {
         @Override

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.TestFactory;
 import org.opentest4j.TestAbortedException;
 
 /// Each client of KurrentDB gives its program the error that `kurrentdb-errors.yaml` names.
+@Tag("slow")
 @Processes
 class ClientErrorsIT {
     @TestFactory
