@@ -31,7 +31,7 @@ class OldDataIT {
     @MethodSource("archives")
     void isConvertedOnlyWithConsentAlsoAfterACrashAndOnALateReplica(Path archive)
             throws IOException {
-        try (StoredCluster stored = new StoredCluster(archive)) {
+        try (StoredCluster stored = new StoredCluster(getClass(), archive)) {
             LocalCluster cluster = stored.threeNodes();
             requireRefusal(cluster);
 

@@ -34,7 +34,7 @@ class StoredApplicationsIT {
     @ParameterizedTest(name = "{0}")
     @MethodSource("archives")
     void processesAndProjectionsContinue(Path archive) throws IOException, SQLException {
-        try (StoredCluster stored = new StoredCluster(archive)) {
+        try (StoredCluster stored = new StoredCluster(getClass(), archive)) {
             String database = load(stored.folder().resolve("tables.sql"));
             stored.start();
             try (RidgelineClient client = stored.connect("no.token")) {

@@ -40,9 +40,10 @@ final class StoredCluster implements AutoCloseable {
 
     /// Unpacks an archive.
     ///
+    /// @param test gets a copy of its own, since other classes open the same archive meanwhile
     /// @param archive relative to `integration-tests/compatibility/data`
-    StoredCluster(Path archive) {
-        folder = TestEnvironment.folder(StoredDataIT.class, archive.toString());
+    StoredCluster(Class<?> test, Path archive) {
+        folder = TestEnvironment.folder(test, archive.toString());
         isOld = isOld(archive);
         TestEnvironment.unpack(archives().resolve(archive), folder);
     }

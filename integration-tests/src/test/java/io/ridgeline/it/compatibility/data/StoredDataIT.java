@@ -70,7 +70,7 @@ class StoredDataIT {
     @MethodSource("otherArchives")
     @org.junit.jupiter.api.Tag("ci")
     void theDataOfAReleaseOpensWhole(Path archive) throws IOException, SQLException {
-        try (StoredCluster stored = new StoredCluster(archive)) {
+        try (StoredCluster stored = new StoredCluster(getClass(), archive)) {
             stored.start();
             try (RidgelineClient client = stored.connect("admin.token")) {
                 assertThat(EventLines.of(client))
@@ -109,7 +109,8 @@ class StoredDataIT {
     @Test
     @org.junit.jupiter.api.Tag("ci")
     void theBackupsOfAReleaseCanBeScrubbed() throws IOException, SQLException {
-        try (StoredCluster stored = new StoredCluster(Path.of("7dbcdf86/one-node.tar.gz"))) {
+        try (StoredCluster stored =
+                new StoredCluster(getClass(), Path.of("7dbcdf86/one-node.tar.gz"))) {
             stored.start();
             Node node = stored.nodes().getFirst();
             try (RidgelineClient client = stored.connect("admin.token")) {

@@ -40,7 +40,7 @@ class StoredDeletionsIT {
     @ParameterizedTest(name = "{0}")
     @MethodSource("archives")
     void aReleaseAndThisBuildDeleteTheSameEvents(Path archive) throws IOException, SQLException {
-        try (StoredCluster stored = new StoredCluster(archive)) {
+        try (StoredCluster stored = new StoredCluster(getClass(), archive)) {
             stored.start();
             try (RidgelineClient client = stored.connect("admin.token")) {
                 checkEvents(stored, client);

@@ -34,7 +34,7 @@ class StoredTimersIT {
     @ParameterizedTest(name = "{0}")
     @MethodSource("archives")
     void pendingTimersFireAndEndedOnesDoNot(Path archive) throws IOException, SQLException {
-        try (StoredCluster stored = new StoredCluster(archive)) {
+        try (StoredCluster stored = new StoredCluster(getClass(), archive)) {
             stored.start();
             try (RidgelineClient client = stored.connect("no.token")) {
                 checkTimers(stored, client);

@@ -52,7 +52,7 @@ class StoredVersion7IT {
     @ParameterizedTest(name = "{0}")
     @MethodSource("archives")
     void theFormatsOfLogVersion7AreReadAndContinued(Path archive) throws IOException, SQLException {
-        try (StoredCluster stored = new StoredCluster(archive)) {
+        try (StoredCluster stored = new StoredCluster(getClass(), archive)) {
             Path data = stored.folder().resolve("n1/data");
             checkFiles(data);
             stored.start();

@@ -13,7 +13,8 @@ import org.junit.jupiter.api.Test;
 class UnfinishedUpgradeIT {
     @Test
     void theConsoleDoesNotOfferToFinishWhileANodeIsDown() throws Exception {
-        try (StoredCluster stored = new StoredCluster(Path.of("b81d22bc/three-nodes.tar.gz"))) {
+        try (StoredCluster stored =
+                new StoredCluster(getClass(), Path.of("b81d22bc/three-nodes.tar.gz"))) {
             stored.start();
             Console console = new Console(stored.nodes().getFirst().managementPort());
             awaitDryRun(console, true);
