@@ -78,6 +78,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("ci")
+@Tag("slow")
 @Processes
 class BackupIT {
     private static final Duration PATIENCE = Duration.ofMinutes(3);

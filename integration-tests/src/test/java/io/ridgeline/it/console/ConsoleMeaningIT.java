@@ -44,6 +44,7 @@ import org.junit.jupiter.api.TestInstance;
 /// Fields, addresses and actions of the console mean what they say. The node has TLS and logins,
 /// and is behind nginx.
 @Tag("ci")
+@Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ConsoleMeaningIT {
     private static final String ROWS = ".scroll tbody tr";

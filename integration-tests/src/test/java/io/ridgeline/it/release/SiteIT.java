@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The site in the archive, opened as files in a browser that can reach no other host.
 @Tag("ci")
+@Tag("slow")
 class SiteIT {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 

@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// Converts the data of the releases from which there is no rolling upgrade.
 @Tag("ci")
+@Tag("slow")
 @Processes
 class OldDataIT {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
