@@ -21,7 +21,8 @@ import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 
-/// The rows for the command line, beside `psql`. The times include the start of each program.
+/// The rows for the command line, beside `psql`. The times include the start of each program,
+/// except that of `group forward`.
 ///
 /// @param folder a directory for the files of the programs
 record ToolRows(Rows rows, Stores stores, Path ridgeline, String servers, Path psql, Path folder) {

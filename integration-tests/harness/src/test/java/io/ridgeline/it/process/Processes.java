@@ -8,8 +8,8 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.Tag;
 
 /// Makes the nodes that a test or class starts processes, because the process is the subject: `kill
-/// -9` during writes, signals, heap limits, disks, scripts or the server of Quarkus. Such tests run
-/// only in CI.
+/// -9` during writes, signals, heap limits, disks, scripts or the server of Quarkus. Such tests
+/// have the tag `ci`, so a plain build leaves them out.
 @Inherited
 @Retention(RetentionPolicy.RUNTIME)
 @Target({ElementType.TYPE, ElementType.METHOD})
