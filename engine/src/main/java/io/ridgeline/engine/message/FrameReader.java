@@ -44,17 +44,22 @@ public final class FrameReader {
         return null;
     }
 
-    /// {@return whether the remaining messages only serve to find a read index} These write
+    /// {@return whether the remaining messages only serve to find a read index, apart from
+    /// watermarks that travel with them} These write
     /// nothing, unless they tell of a new epoch. It skips the messages that it has looked at.
     ///
     /// @throws MalformedDataException if it is damaged
     public boolean hasOnlyReads() {
+        boolean hasRead = false;
         while (in.remaining() > 0) {
-            if (!PartitionMessageCodec.isRead(in.u8())) {
+            int type = in.u8();
+            if (PartitionMessageCodec.isRead(type)) {
+                hasRead = true;
+            } else if (!PartitionMessageCodec.isWatermark(type)) {
                 return false;
             }
             ByteBuffer _ = in.raw(in.u32());
         }
-        return true;
+        return hasRead;
     }
 }

@@ -82,6 +82,10 @@ final class PartitionMessageCodec {
                 || type == NodeMessageCodec.READ_ANSWER;
     }
 
+    static boolean isWatermark(int type) {
+        return type == CONFIRM;
+    }
+
     static Header header(ByteReader in) {
         return new Header(new PartitionId(in.u32()), in.small(), in.size(), in.uuid());
     }

@@ -390,13 +390,33 @@ class CodecTest {
     void onlyTheMessagesForAReadIndexCountAsReads() {
         samples()
                 .forEach((name, message) ->
-                        assertThat(new FrameReader(ByteBuffer.wrap(frame(message))).hasOnlyReads())
+                        assertThat(hasOnlyReads(message))
                                 .as(name)
                                 .isEqualTo(
                                         message instanceof RoundRequest
                                                 || message instanceof RoundAnswer
                                                 || message instanceof ReadIndexForward
                                                 || message instanceof ReadIndexAnswer));
+    }
+
+    @Test
+    void onlyAWatermarkMayTravelWithReads() {
+        Message round =
+                samples().values().stream()
+                        .filter(RoundRequest.class::isInstance)
+                        .findFirst()
+                        .orElseThrow();
+        samples()
+                .forEach((name, message) ->
+                        assertThat(hasOnlyReads(message, round))
+                                .as(name)
+                                .isEqualTo(
+                                        hasOnlyReads(message)
+                                                || message instanceof ConfirmTransaction));
+    }
+
+    private static boolean hasOnlyReads(Message... messages) {
+        return new FrameReader(ByteBuffer.wrap(frame(messages))).hasOnlyReads();
     }
 
     @Test

@@ -71,6 +71,11 @@ final class GroupCommit {
         return false;
     }
 
+    /// {@return the mean time of recent syncs}
+    long meanSyncNanos() {
+        return syncNanos;
+    }
+
     /// Ends the wait, because a sync is due anyway.
     void cancel() {
         awaited = 0;

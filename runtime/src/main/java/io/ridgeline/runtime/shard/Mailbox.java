@@ -1,8 +1,10 @@
 package io.ridgeline.runtime.shard;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.Iterator;
+import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
@@ -39,6 +41,12 @@ final class Mailbox {
     /// Whether the owner is awake and waits for a caller to release the shard.
     private volatile boolean ownerWaits;
 
+    /// Whether a read may have been added since the last [#takeReads] or [#forgetReads].
+    private volatile boolean hasNewReads;
+
+    /// Whether the owner holds the shard, and sleeps until a read arrives.
+    private volatile boolean ownerAwaitsReads;
+
     /// Sets the owner. Called once, before it takes the first input.
     void setOwner(Thread thread) {
         owner = thread;
@@ -47,13 +55,58 @@ final class Mailbox {
     /// Adds an input. It may wait until [#wake] or [#tryAcquire] is called.
     void add(ShardInput input) {
         inputs.add(input);
+        if (input.isReadOnly()) {
+            hasNewReads = true;
+        }
     }
 
     void wake() {
         // Reads first: while the owner is busy, senders do not contend for the cache line.
         if (holder.get() == Holder.NONE && holder.compareAndSet(Holder.NONE, Holder.OWNER)) {
             LockSupport.unpark(owner);
+        } else {
+            wakeForReads();
         }
+    }
+
+    /// Wakes an owner that serves reads during a sync, if there are any.
+    void wakeForReads() {
+        if (ownerAwaitsReads && hasNewReads) {
+            LockSupport.unpark(owner);
+        }
+    }
+
+    /// Removes the inputs that only serve reads, and keeps the order of the others. Called by the
+    /// holder.
+    List<ShardInput> takeReads() {
+        hasNewReads = false;
+        List<ShardInput> reads = new ArrayList<>();
+        for (Iterator<ShardInput> each = inputs.iterator(); each.hasNext(); ) {
+            ShardInput input = each.next();
+            if (input.isReadOnly()) {
+                each.remove();
+                reads.add(input);
+            }
+        }
+        return reads;
+    }
+
+    /// {@return whether a read has arrived since the last call, or that of [#takeReads]} Called by
+    /// the holder.
+    boolean forgetReads() {
+        boolean had = hasNewReads;
+        hasNewReads = false;
+        return had;
+    }
+
+    /// Sleeps with the shard until a read arrives, the thread is unparked, or the time is over.
+    /// Called by the owner.
+    void awaitReads(long nanos) {
+        ownerAwaitsReads = true;
+        if (!hasNewReads) {
+            LockSupport.parkNanos(this, nanos);
+        }
+        ownerAwaitsReads = false;
     }
 
     /// {@return whether nobody holds the shard}

@@ -76,6 +76,7 @@ public final class ShardLoop implements Ports {
     private final NodeTime time;
     private final Timing timing;
     private final LookupThreads lookupThreads;
+    private final BackgroundSync backgroundSync;
 
     /// One instance, so that repeated requests leave one listener.
     private final LongConsumer ceilingListener = this::onCeilingSaved;
@@ -171,6 +172,7 @@ public final class ShardLoop implements Ports {
         this.timing = timing;
         this.time = time;
         this.lookupThreads = new LookupThreads(bucketNumber);
+        this.backgroundSync = new BackgroundSync(bucketNumber, mailbox, timing.syncClock());
         this.bucketNumber = bucketNumber;
         this.bucket = bucket;
         this.transport = transport;
@@ -265,6 +267,7 @@ public final class ShardLoop implements Ports {
 
     private void runOrWake() {
         if (!mailbox.tryAcquire()) {
+            mailbox.wakeForReads();
             return;
         }
         ShardInput only = mailbox.only();
@@ -523,6 +526,7 @@ public final class ShardLoop implements Ports {
             started.completeExceptionally(e);
         } finally {
             lookupThreads.stop();
+            backgroundSync.stop();
             ended.countDown();
         }
     }
@@ -626,9 +630,7 @@ public final class ShardLoop implements Ports {
         boolean writes = !storageFailed && bucket.isDirty();
         if (writes) {
             // Acknowledgements in this turn have confirmed earlier writes.
-            if (!partitions.hasNewChild()) {
-                runAll(answers);
-            }
+            answerBeforeSync();
             activity.addDiskBytes(shard.takeAppendedBytes());
             sync(appends);
             maintenanceDue = true;
@@ -665,7 +667,11 @@ public final class ShardLoop implements Ports {
     private void sync(int appends) {
         long startedAt = timing.syncClock().getAsLong();
         activity.beginDiskWork(System.nanoTime());
+        boolean _ = mailbox.forgetReads();
         try {
+            if (thread.equals(Thread.currentThread()) && backgroundSync.isWanted(groupCommit.meanSyncNanos())) {
+                bucket.beginSync().ifPresent(diskWait -> backgroundSync.run(diskWait, this::serve));
+            }
             bucket.sync();
         } catch (StorageException e) {
             activity.endSync(System.nanoTime());
@@ -677,12 +683,31 @@ public final class ShardLoop implements Ports {
         activity.endSync(now);
         diskUsedAt = now;
         turnTimes.syncedAt = now;
+        if (mailbox.forgetReads()) {
+            backgroundSync.onRead();
+        }
         inlinePolicy.onSynced(syncNanos);
         groupCommit.onSynced(appends, syncNanos, now);
         listener.onSynced(this, syncNanos);
         shard.onSynced(now);
         shard.endTurn(now);
         transport.flush();
+    }
+
+    /// Serves reads during a sync. They share their rounds.
+    private void serve(List<ShardInput> reads) {
+        long now = System.nanoTime();
+        reads.forEach(read -> apply(read, now));
+        shard.endTurn(now);
+        transport.flush();
+        answerBeforeSync();
+    }
+
+    /// Readers must learn of a new child before anybody gets a result from it.
+    private void answerBeforeSync() {
+        if (!partitions.hasNewChild()) {
+            runAll(answers);
+        }
     }
 
     private void maintain() {

@@ -91,6 +91,18 @@ public interface LogBucket extends AutoCloseable {
     ///   is stopped, because repeating a failed fsync proves nothing (C11)
     void sync();
 
+    /// Begins the next [#sync], so that its owner can serve reads while the disk is busy. The server
+    /// runs the returned step on another thread, and calls `sync` once it has ended.
+    ///
+    /// The step only waits for the disk, and leaves a failure to `sync`. Meanwhile, the owner may
+    /// call any method. It hardly ever changes a log then, so such a call may wait for the step.
+    ///
+    /// @return the step; empty if `sync` does all the work
+    /// @throws StorageException like `sync`
+    default Optional<Runnable> beginSync() {
+        return Optional.empty();
+    }
+
     /// Does background work, such as saving watermarks, merging indexes or freeing space. The owner
     /// calls it when it is idle, and from time to time under load. A call takes at most a few
     /// milliseconds.

@@ -461,6 +461,16 @@ final class Bucket implements LogBucket {
     }
 
     @Override
+    public Optional<Runnable> beginSync() {
+        checkWritable();
+        try {
+            return writer.beginFlush();
+        } catch (IOException e) {
+            throw fail(e);
+        }
+    }
+
+    @Override
     public void sync() {
         checkWritable();
         try {

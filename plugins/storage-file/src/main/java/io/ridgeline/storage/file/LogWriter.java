@@ -10,6 +10,7 @@ import io.ridgeline.storage.file.segment.SegmentHeader;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Writes the log of a bucket. Collects records in a batch, which [#flush] writes and syncs. Only
@@ -67,6 +68,9 @@ final class LogWriter implements AutoCloseable {
 
     private int bodyBytes;
     private final ByteArrayOutputStream controls = new ByteArrayOutputStream();
+
+    /// The sync of the current batch, once that is written. The batch then takes no more records.
+    private @Nullable BatchSync pendingSync;
 
     LogWriter(SegmentPreallocator preallocator, DiskReserve reserve, HeaderSource headers) {
         this.preallocator = preallocator;
@@ -167,6 +171,7 @@ final class LogWriter implements AutoCloseable {
     }
 
     private long put(ByteBuffer record, boolean isControl, int reserved) throws IOException {
+        finishWrite();
         int length = record.remaining();
         if (bodyBytes > 0 && bodyBytes + length > BATCH_BYTES_MAX) {
             flush();
@@ -272,18 +277,24 @@ final class LogWriter implements AutoCloseable {
     ///
     /// @throws IOException if it may not be durable
     void flush() throws IOException {
-        if (bodyBytes == 0) {
-            return;
+        Optional<Runnable> _ = beginFlush();
+        finishWrite();
+    }
+
+    /// Writes the batch. The next [#flush] or record waits until it is synced.
+    ///
+    /// @return its sync, which any thread may run; empty if there is no batch
+    Optional<Runnable> beginFlush() throws IOException {
+        if (bodyBytes > 0 && pendingSync == null) {
+            if (controls.size() == 0) {
+                seal(0, bodyBytes, false);
+                beginWrite((int) Batch.end(0, bodyBytes));
+            } else {
+                beginWrite(sealWithCopy());
+            }
+            isMarked = false;
         }
-        int total;
-        if (controls.size() == 0) {
-            seal(0, bodyBytes, false);
-            total = (int) Batch.end(0, bodyBytes);
-        } else {
-            total = sealWithCopy();
-        }
-        write(total);
-        isMarked = false;
+        return Optional.ofNullable(pendingSync);
     }
 
     /// Adds a copy of the control records as another batch. It begins on its own page, so that one
@@ -322,7 +333,7 @@ final class LogWriter implements AutoCloseable {
         }
     }
 
-    private void write(int total) throws IOException {
+    private void beginWrite(int total) throws IOException {
         OpenSegment segment = current();
         try {
             if (header != null) {
@@ -331,12 +342,22 @@ final class LogWriter implements AutoCloseable {
             }
             int length = padToPage(total, segment.allocatedEnd());
             overwrite(segment, buffer.duplicate().clear().limit(length), position);
-            segment.sync();
         } catch (Disk.FullException e) {
             // The space was allocated, so the disk has failed.
             throw new IOException(e.getMessage(), e);
         }
-        position += total;
+        pendingSync = new BatchSync(segment, total);
+    }
+
+    /// Waits until the batch that was written is synced, and begins the next one (C12).
+    private void finishWrite() throws IOException {
+        BatchSync sync = pendingSync;
+        if (sync == null) {
+            return;
+        }
+        sync.await();
+        pendingSync = null;
+        position += sync.batchBytes();
         isTailClear = true;
         bodyBytes = 0;
         controls.reset();
@@ -378,7 +399,8 @@ final class LogWriter implements AutoCloseable {
     void mark() throws IOException {
         if (!isMarked && bodyBytes == 0 && reserve.canWriteMark()) {
             seal(0, 0, false);
-            write((int) Batch.end(0, 0));
+            beginWrite((int) Batch.end(0, 0));
+            finishWrite();
             isMarked = true;
         }
     }

@@ -126,6 +126,12 @@ final class ReplaceableBucket implements LogBucket, BucketCopier {
     }
 
     @Override
+    public Optional<Runnable> beginSync() {
+        Bucket bucket = current;
+        return bucket == null ? Optional.empty() : bucket.beginSync();
+    }
+
+    @Override
     public void sync() {
         Bucket bucket = current;
         if (bucket != null) {

@@ -50,6 +50,12 @@ class CrashProperties {
         forSeeds(seed -> failRepeatedly(seed, fault, true));
     }
 
+    @ParameterizedTest
+    @EnumSource(Fault.class)
+    void syncedRecordsSurviveAFaultInASyncThatWasBegun(Fault fault) {
+        forSeeds(seed -> failRepeatedly(seed, fault, new Workload(seed).withBegunSyncs()));
+    }
+
     private static void failRepeatedly(long seed, Fault fault, boolean largeEvents) {
         Workload workload = new Workload(seed);
         failRepeatedly(seed, fault, largeEvents ? workload.withLargeEvents() : workload);

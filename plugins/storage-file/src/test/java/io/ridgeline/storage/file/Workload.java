@@ -92,6 +92,7 @@ final class Workload {
     private boolean wasRecoveryInterrupted;
     private int payloadMax = 60;
     private boolean hasRemovals;
+    private boolean beginsSyncs;
     private boolean hasTrims;
     private boolean packs;
 
@@ -133,6 +134,13 @@ final class Workload {
     Workload withRemovals() {
         hasRemovals = true;
         return withLargeEvents();
+    }
+
+    /// Begins syncs from time to time, and goes on with any operation, before or after the disk's
+    /// part has run.
+    Workload withBegunSyncs() {
+        beginsSyncs = true;
+        return withRemovals();
     }
 
     /// Adds tags to events, and trims streams from time to time.
@@ -274,6 +282,9 @@ final class Workload {
             model.snapshots.add(absent());
             models.put(partition, model);
             model.takeSnapshot();
+        }
+        if (beginsSyncs && random.nextInt(4) == 0) {
+            bucket.beginSync().filter(_ -> random.nextBoolean()).ifPresent(Runnable::run);
         }
         if (hasRemovals && random.nextInt(15) == 0) {
             if (number > 0 && random.nextInt(3) == 0) {

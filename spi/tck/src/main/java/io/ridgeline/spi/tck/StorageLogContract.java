@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
@@ -110,6 +111,21 @@ public abstract sealed class StorageLogContract extends StorageFixture permits S
             bucket.sync();
             assertThat(bucket.isDirty()).isFalse();
             assertThat(log.state().durable()).isEqualTo(new LogPosition(1, 1));
+        }
+
+        @Test
+        void includesTheChangesAfterTheSyncHasBegun() {
+            append("s");
+            CompletableFuture<Void> step =
+                    CompletableFuture.runAsync(bucket.beginSync().orElse(() -> {}));
+            assertThat(log.state().durable()).isEqualTo(LogPosition.NONE);
+            assertThat(log.lastVersion(new StreamKey("s", "s"))).isZero();
+            append("s");
+            step.join();
+            bucket.sync();
+            assertThat(bucket.isDirty()).isFalse();
+            assertThat(log.state().durable()).isEqualTo(new LogPosition(2, 1));
+            assertThat(all()).hasSize(2);
         }
     }
 
