@@ -45,8 +45,8 @@ public final class FrameReader {
     }
 
     /// {@return whether the remaining messages only serve to find a read index, apart from
-    /// watermarks that travel with them} These write
-    /// nothing, unless they tell of a new epoch. It skips the messages that it has looked at.
+    /// watermarks that travel with them} These write nothing, unless they tell of a new epoch. It
+    /// skips the messages that it has looked at.
     ///
     /// @throws MalformedDataException if it is damaged
     public boolean hasOnlyReads() {

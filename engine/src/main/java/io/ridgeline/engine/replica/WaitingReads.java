@@ -61,6 +61,10 @@ final class WaitingReads {
         } else {
             waiting.add(read);
             expect(read);
+            if (read.sequence() >= 0) {
+                // No coordinator has heard of this read.
+                context.announceReader();
+            }
             context.wakeBy(read.request().deadlineNanos());
         }
     }
