@@ -9,8 +9,8 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /// Waits for a sync on another thread, so that the bucket's thread can serve reads meanwhile
-/// (decision 65). That costs two thread switches, so it is only done on a slow disk, and while reads
-/// meet syncs.
+/// (decision 82). That costs two thread switches, so it is only done on a slow disk, and while
+/// reads meet syncs.
 ///
 /// Belongs to the thread that holds the shard.
 final class BackgroundSync {

@@ -669,7 +669,8 @@ public final class ShardLoop implements Ports {
         activity.beginDiskWork(System.nanoTime());
         boolean _ = mailbox.forgetReads();
         try {
-            if (thread.equals(Thread.currentThread()) && backgroundSync.isWanted(groupCommit.meanSyncNanos())) {
+            if (thread.equals(Thread.currentThread())
+                    && backgroundSync.isWanted(groupCommit.meanSyncNanos())) {
                 bucket.beginSync().ifPresent(diskWait -> backgroundSync.run(diskWait, this::serve));
             }
             bucket.sync();

@@ -113,10 +113,11 @@ class BackgroundSyncTest {
         makeTheDiskSlow();
         letAReadMeetASync();
         beginSync();
-        loop.submit(new Reading(() -> {
-            nanos.addAndGet(BackgroundSync.SERVING_NANOS_MAX);
-            steps.add("last");
-        }));
+        loop.submit(
+                new Reading(() -> {
+                    nanos.addAndGet(BackgroundSync.SERVING_NANOS_MAX);
+                    steps.add("last");
+                }));
         awaitSteps("begun", "last");
 
         read("late");

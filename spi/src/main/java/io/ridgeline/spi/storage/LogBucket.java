@@ -91,8 +91,8 @@ public interface LogBucket extends AutoCloseable {
     ///   is stopped, because repeating a failed fsync proves nothing (C11)
     void sync();
 
-    /// Begins the next [#sync], so that its owner can serve reads while the disk is busy. The server
-    /// runs the returned step on another thread, and calls `sync` once it has ended.
+    /// Begins the next [#sync], so that its owner can serve reads while the disk is busy. The
+    /// server runs the returned step on another thread, and calls `sync` once it has ended.
     ///
     /// The step only waits for the disk, and leaves a failure to `sync`. Meanwhile, the owner may
     /// call any method. It hardly ever changes a log then, so such a call may wait for the step.
