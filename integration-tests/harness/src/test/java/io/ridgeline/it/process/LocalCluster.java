@@ -23,6 +23,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -41,7 +42,10 @@ public final class LocalCluster implements AutoCloseable {
     public static final String SEEDS = "ridgeline.topology.gossip.seeds";
 
     private final Path folder;
-    private final List<Member> members = new ArrayList<>();
+    private final List<Member> members = new CopyOnWriteArrayList<>();
+
+    /// Whether a node reaches another one through a proxy, which the test can cut.
+    private boolean hasProxies;
 
     /// The permanent settings of a node, and its current run.
     private static final class Member {
@@ -52,7 +56,7 @@ public final class LocalCluster implements AutoCloseable {
         final int gossipPort = FreePorts.udp();
         Node.Launcher launcher;
         @Nullable NodeRun launched;
-        @Nullable Node node;
+        volatile @Nullable Node node;
 
         Member(String name, Path folder) {
             this.name = name;
@@ -180,6 +184,7 @@ public final class LocalCluster implements AutoCloseable {
                     member == reader
                             ? member.clusterPort
                             : links.port(number(reader), number(member), member.clusterPort);
+            hasProxies |= port != member.clusterPort;
             parts.add(
                     "%s=/ip4/127.0.0.1/tcp/%d/p2p/%s"
                             .formatted(member.name, port, identity(member)));
@@ -320,9 +325,17 @@ public final class LocalCluster implements AutoCloseable {
         if (member.launched == null) {
             throw new IllegalStateException("n" + number + " was not launched");
         }
-        Node node = member.launcher.await(member.launched);
+        Node node = member.launcher.await(member.launched, this::isUndisturbed);
         member.node = node;
         return node;
+    }
+
+    /// {@return whether the test can have no part in the loss of a quorum}
+    private boolean isUndisturbed() {
+        return !hasProxies
+                && members.stream()
+                        .map(member -> member.node)
+                        .allMatch(node -> node != null && node.isUndisturbed());
     }
 
     /// Starts a node, and waits until it is ready.

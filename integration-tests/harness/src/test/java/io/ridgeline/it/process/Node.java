@@ -31,6 +31,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +42,7 @@ public final class Node implements AutoCloseable {
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
     private static final int CONNECTION_BYTES = 8 << 10;
+    private static final Duration STALL_PATIENCE = Duration.ofSeconds(10);
 
     private final NodeRun running;
     private final Path data;
@@ -53,7 +55,18 @@ public final class Node implements AutoCloseable {
     /// The authority of the node's certificate; null for channels without TLS.
     private final @Nullable Path authority;
 
-    private Node(NodeRun running, JsonNode ready, Launcher launcher) {
+    /// Whether the node's cluster is undisturbed; false for a node that the test starts itself.
+    private final BooleanSupplier isClusterUndisturbed;
+
+    /// Whether the test has ended or paused this node.
+    private volatile boolean isDisturbed;
+
+    private Node(
+            NodeRun running,
+            JsonNode ready,
+            Launcher launcher,
+            BooleanSupplier isClusterUndisturbed) {
+        this.isClusterUndisturbed = isClusterUndisturbed;
         this.headers = launcher.headers;
         this.authority = launcher.authority;
         this.running = running;
@@ -125,8 +138,13 @@ public final class Node implements AutoCloseable {
     }
 
     /// {@return a stub for the event store, with a deadline of one minute for each call}
+    ///
+    /// While all nodes of a [LocalCluster] run with direct links, only a stall of the machine can
+    /// cost it its quorum. The stub then repeats a call that is refused for that reason.
     public EventStoreBlockingStub events() {
-        return EventStoreGrpc.newBlockingStub(channel).withDeadlineAfter(60, SECONDS);
+        return EventStoreGrpc.newBlockingStub(channel)
+                .withInterceptors(new QuorumRetries(isClusterUndisturbed, STALL_PATIENCE))
+                .withDeadlineAfter(60, SECONDS);
     }
 
     /// {@return a stub for bidirectional streams}
@@ -263,12 +281,14 @@ public final class Node implements AutoCloseable {
 
     /// Kills the node with `kill -9`. In this JVM, it cuts the connections, and closes the files.
     public void kill() {
+        isDisturbed = true;
         channel.shutdownNow();
         running.kill();
     }
 
     /// Stops the node in order, as SIGTERM does.
     public Outcome terminate() {
+        isDisturbed = true;
         Outcome outcome = running.terminate();
         channel.shutdownNow();
         return outcome;
@@ -276,7 +296,13 @@ public final class Node implements AutoCloseable {
 
     /// Sends a signal, such as `STOP`, to the process.
     public void signal(String name) {
+        isDisturbed = !name.equals("CONT");
         running.process().signal(name);
+    }
+
+    /// {@return whether the node runs, and the test has not paused it}
+    boolean isUndisturbed() {
+        return !isDisturbed && running.isRunning();
     }
 
     @Override
@@ -437,8 +463,12 @@ public final class Node implements AutoCloseable {
             return await(new ProcessRun(running));
         }
 
-        Node await(NodeRun running) {
-            return new Node(running, running.awaitReady(), this);
+        private Node await(NodeRun running) {
+            return await(running, () -> false);
+        }
+
+        Node await(NodeRun running, BooleanSupplier isClusterUndisturbed) {
+            return new Node(running, running.awaitReady(), this, isClusterUndisturbed);
         }
 
         /// Starts a node without waiting until it is ready, in this JVM if that is possible.
