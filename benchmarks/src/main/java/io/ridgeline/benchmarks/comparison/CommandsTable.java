@@ -25,7 +25,8 @@ record CommandsTable(Path root, Path folder, int nodes, List<String> options) {
     ///
     /// @param slowDisk the file that sets the delay of all syncs; null to measure without a delay
     ///   only
-    String measure(@Nullable Path slowDisk) throws IOException {
+    /// @param isSlowOnly whether to leave out the rows without a delay
+    String measure(@Nullable Path slowDisk, boolean isSlowOnly) throws IOException {
         StringBuilder table =
                 new StringBuilder(
                         "| %s | callers | events read | Ridgeline | p99 | PostgreSQL | p99 | ratio |%n"
@@ -46,7 +47,9 @@ record CommandsTable(Path root, Path folder, int nodes, List<String> options) {
                     List.of("--server", ridgeline.servers(), "--postgres", postgres.jdbcUrl()));
             command.addAll(List.of("--seconds", Integer.toString(TURN_SECONDS)));
             command.addAll(options);
-            table.append(rows(command, ""));
+            if (!isSlowOnly) {
+                table.append(rows(command, ""));
+            }
             if (slowDisk == null) {
                 return table.toString();
             }

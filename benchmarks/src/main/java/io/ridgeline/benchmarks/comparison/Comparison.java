@@ -29,7 +29,12 @@ public final class Comparison implements Callable<Integer> {
     /// The options that choose a benchmark, each with the other options that it accepts.
     private static final Map<String, List<String>> BENCHMARKS =
             Map.ofEntries(
-                    Map.entry("--commands", List.of("--nodes", "--warm-up", "--slow-disk")),
+                    Map.entry(
+                            "--commands",
+                            List.of("--nodes", "--warm-up", "--cloud-disk", "--slow-disk")),
+                    Map.entry(
+                            "--command-costs",
+                            List.of("--nodes", "--seconds", "--warm-up", "--streams", "--tephra")),
                     Map.entry("--calls", List.of("--seconds", "--warm-up", "--umadb")),
                     Map.entry("--bulk", List.of("--seconds")),
                     Map.entry("--snapshots", List.of("--seconds")),
@@ -53,6 +58,11 @@ public final class Comparison implements Callable<Integer> {
             names = "--commands",
             description = "Load a stream and append to it, beside PostgreSQL.")
     boolean commands;
+
+    @Option(
+            names = "--command-costs",
+            description = "The same beside Tephra too, with processor time and wake-ups.")
+    boolean commandCosts;
 
     @Option(
             names = "--calls",
@@ -132,8 +142,17 @@ public final class Comparison implements Callable<Integer> {
             names = "--nodes",
             paramLabel = "N",
             description =
-                    "For --commands: the number of nodes (${DEFAULT-VALUE}). With several, PostgreSQL has a synchronous standby.")
+                    "For --commands and --command-costs: the number of nodes (${DEFAULT-VALUE}). With several, PostgreSQL has a synchronous standby.")
     int nodes = 1;
+
+    @Option(names = "--cloud-disk", description = "For --commands: only the rows with slow syncs.")
+    boolean isCloudDiskOnly;
+
+    @Option(
+            names = "--streams",
+            paramLabel = "N",
+            description = "For --command-costs: the number of streams (${DEFAULT-VALUE}).")
+    int streams = 25_600;
 
     @Option(names = "--tags", description = "For --aged: give each event a tag.")
     boolean hasTags;
@@ -156,6 +175,12 @@ public final class Comparison implements Callable<Integer> {
             description = "UmaDB's server, which the script installs.")
     Path umaDb = Path.of("umadb");
 
+    @Option(
+            names = "--tephra",
+            hidden = true,
+            description = "Tephra's server, which the script installs.")
+    Path tephra = Path.of("tephra-server");
+
     @SuppressWarnings("NullAway.Init") // set by picocli
     Comparison() {}
 
@@ -174,6 +199,11 @@ public final class Comparison implements Callable<Integer> {
         if (agedMillions < 1 || rebuildMillions < 1 || agedGrowth.stream().anyMatch(n -> n < 1)) {
             throw new ParameterException(
                     spec.commandLine(), benchmark + " needs at least 1 million events");
+        }
+        if (commandCosts && (seconds < 1 || streams < 2 * Callers.MAX)) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "--seconds must be at least 1, and --streams at least " + 2 * Callers.MAX);
         }
         Path folder = Files.createTempDirectory("ridgeline-bench");
         try {
@@ -219,7 +249,14 @@ public final class Comparison implements Callable<Integer> {
                         given.contains("--warm-up")
                                 ? List.of("--warm-up", Integer.toString(warmUpSeconds))
                                 : List.of();
-                yield new CommandsTable(root, folder, nodes, options).measure(slowDisk);
+                yield new CommandsTable(root, folder, nodes, options)
+                        .measure(slowDisk, isCloudDiskOnly);
+            }
+            case "--command-costs" -> {
+                try (Callers callers = new Callers()) {
+                    yield new CommandCostsTable(callers, streams, seconds)
+                            .measure(root, folder, nodes, tephra, warmUpSeconds);
+                }
             }
             case "--calls" -> new CallsTable(root, folder, umaDb, seconds, warmUpSeconds).measure();
             case "--bulk" -> BulkTable.measure(root, folder, seconds);

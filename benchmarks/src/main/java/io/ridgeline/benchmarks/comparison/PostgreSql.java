@@ -11,8 +11,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -149,7 +154,7 @@ public final class PostgreSql implements AutoCloseable {
         return command;
     }
 
-    private String sql(String statement) throws IOException {
+    String sql(String statement) throws IOException {
         return Processes.run(psqlCommand("-At", "-c", statement)).strip();
     }
 
@@ -286,6 +291,33 @@ public final class PostgreSql implements AutoCloseable {
     /// {@return the URL of the primary}
     public String jdbcUrl() {
         return "jdbc:postgresql://127.0.0.1:%d/postgres?user=postgres".formatted(port);
+    }
+
+    /// {@return new connections to the primary, which end with the server}
+    List<Connection> connect(int count) throws IOException {
+        List<Connection> connections = new ArrayList<>();
+        try {
+            while (connections.size() < count) {
+                connections.add(DriverManager.getConnection(jdbcUrl()));
+            }
+        } catch (SQLException e) {
+            throw new IOException(e);
+        }
+        return connections;
+    }
+
+    /// {@return the processes that the primary and the standby have now}
+    Map<String, List<ProcessHandle>> processes() throws IOException {
+        Map<String, List<ProcessHandle>> all = new LinkedHashMap<>();
+        for (Path data : servers) {
+            long pid =
+                    Long.parseLong(Files.readAllLines(data.resolve("postmaster.pid")).getFirst());
+            ProcessHandle main = ProcessHandle.of(pid).orElseThrow();
+            all.put(
+                    String.valueOf(data.getFileName()),
+                    Stream.concat(Stream.of(main), main.descendants()).toList());
+        }
+        return all;
     }
 
     private static double number(Pattern pattern, String output) throws IOException {

@@ -1,5 +1,6 @@
 package io.ridgeline.benchmarks.comparison;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ridgeline.admin.Admin;
 import io.ridgeline.benchmarks.process.Processes;
 import io.ridgeline.client.RidgelineClient;
@@ -16,12 +17,15 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// One node of Ridgeline, or a cluster of several, with the load of `ridgeline bench`.
 public final class RidgelineCluster implements AutoCloseable {
     private static final String EVENT_BYTES = "256";
+    private static final ObjectMapper JSON = new ObjectMapper();
 
     private final String script;
     private final int seconds;
@@ -155,6 +159,17 @@ public final class RidgelineCluster implements AutoCloseable {
         return Stream.concat(Stream.of(main), main.descendants())
                 .mapToDouble(Processes::cpuSeconds)
                 .sum();
+    }
+
+    /// {@return the process of each node, by its name}
+    Map<String, List<ProcessHandle>> processes() throws IOException {
+        Map<String, List<ProcessHandle>> all = new TreeMap<>();
+        for (ReadyNode node : nodes) {
+            // Only `ridgeline dev` reports process ids.
+            long pid = JSON.readTree(node.json()).path("pid").asLong(child.process().pid());
+            all.put(node.name(), List.of(ProcessHandle.of(pid).orElseThrow()));
+        }
+        return all;
     }
 
     /// Measures bulk appends.

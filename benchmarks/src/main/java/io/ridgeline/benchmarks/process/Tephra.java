@@ -35,6 +35,10 @@ public final class Tephra implements AutoCloseable {
         }
     }
 
+    public ProcessHandle process() {
+        return process.toHandle();
+    }
+
     /// {@return new connections, which are closed with the server}
     public List<TephraConnection> connect(int count) throws IOException {
         List<TephraConnection> opened = new ArrayList<>();
