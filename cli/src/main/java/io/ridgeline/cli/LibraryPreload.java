@@ -2,7 +2,6 @@ package io.ridgeline.cli;
 
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.buffer.PooledByteBufAllocator;
-import io.netty.channel.epoll.Epoll;
 import io.ridgeline.api.v1.AppendRequest;
 import io.ridgeline.api.v1.GetRoutingResponse;
 import java.lang.invoke.MethodHandles;
@@ -16,7 +15,6 @@ final class LibraryPreload {
     private static final List<Class<?>> SLOW_CLASSES =
             List.of(
                     BigDecimal.class,
-                    Epoll.class,
                     AppendRequest.class,
                     GetRoutingResponse.class,
                     NettyChannelBuilder.class,

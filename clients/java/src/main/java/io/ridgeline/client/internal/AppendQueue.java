@@ -1,6 +1,5 @@
 package io.ridgeline.client.internal;
 
-import io.netty.channel.EventLoop;
 import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.Outcome;
 import java.util.concurrent.RejectedExecutionException;
@@ -10,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// The queue between the callers' threads and the event loop. Limits the appends in flight, and
 /// hands over those that gather while the loop is busy in one step, so that they travel together.
 public final class AppendQueue {
-    private final EventLoop loop;
+    private final CallerRunsEventLoop loop;
     private final AppendDispatcher dispatcher;
     private final InFlightLimit limit;
 
@@ -18,13 +17,14 @@ public final class AppendQueue {
     private final AtomicReference<@Nullable PendingAppend<?>> submitted = new AtomicReference<>();
 
     /// The queue in front of a dispatcher.
-    public AppendQueue(EventLoop loop, AppendDispatcher dispatcher, InFlightLimit limit) {
+    AppendQueue(CallerRunsEventLoop loop, AppendDispatcher dispatcher, InFlightLimit limit) {
         this.loop = loop;
         this.dispatcher = dispatcher;
         this.limit = limit;
     }
 
-    /// Submits an append, after waiting for room until its deadline.
+    /// Submits an append for which the caller is going to wait, after waiting for room until its
+    /// deadline.
     ///
     /// @throws FailureException if there is no room in time, or the thread is interrupted
     /// @throws IllegalStateException on the event loop, which would wait for itself
@@ -34,7 +34,7 @@ public final class AppendQueue {
                     "send() would block the client's own thread: use sendAsync()");
         }
         awaitRoom(append.sizeBytes(), append.deadlineNanos);
-        submit(append);
+        loop.startBlocking(append, () -> submit(append));
     }
 
     /// Submits an append, or fails it if there is no room.

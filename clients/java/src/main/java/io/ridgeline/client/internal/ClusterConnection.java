@@ -1,13 +1,7 @@
 package io.ridgeline.client.internal;
 
 import io.grpc.netty.NettyChannelBuilder;
-import io.netty.channel.EventLoop;
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.epoll.Epoll;
-import io.netty.channel.epoll.EpollEventLoopGroup;
-import io.netty.channel.epoll.EpollSocketChannel;
-import io.netty.channel.nio.NioEventLoopGroup;
-import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.channel.ChannelOption;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.ridgeline.client.ClientObserver;
 import java.net.InetSocketAddress;
@@ -19,7 +13,6 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -38,14 +31,18 @@ public final class ClusterConnection implements AutoCloseable {
 
     private static final int KEEP_ALIVE_TIMEOUT_SECONDS = 5;
 
-    /// Whether epoll is available, which needs fewer system calls.
-    private static final boolean EPOLL = Epoll.isAvailable();
+    /// TCP doubles its pauses between attempts, so a new socket finds a repaired link sooner.
+    private static final int CONNECT_TIMEOUT_MILLIS = 5_000;
+
+    /// Longer than a usual call with a sync, and much shorter than any timeout.
+    private static final Duration LOOP_LEASE = Duration.ofMillis(10);
 
     private final ClusterIdentity cluster;
-    private final EventLoopGroup group;
+    private final CallerRunsEventLoop loop;
     private final ClientOptions options;
     private final Nodes nodes;
     private final Watchdog watchdog;
+    private final UnaryCalls unaryCalls;
     private final ClusterMapRefresher refresher;
     private final FeedFactory feeds;
     private final EventLookup lookup;
@@ -59,13 +56,14 @@ public final class ClusterConnection implements AutoCloseable {
     public ClusterConnection(List<String> servers, ClusterIdentity cluster, ClientOptions options) {
         this.cluster = cluster;
         this.options = options;
-        ThreadFactory threads = new DefaultThreadFactory("ridgeline-client", true);
-        this.group =
-                EPOLL ? new EpollEventLoopGroup(1, threads) : new NioEventLoopGroup(1, threads);
-        EventLoop loop = group.next();
+        this.loop =
+                new CallerRunsEventLoop(
+                        new DefaultThreadFactory("ridgeline-client", true),
+                        LOOP_LEASE,
+                        this::pendingCalls);
         this.nodes = new Nodes(servers, this::connectNode);
         this.watchdog = new Watchdog(loop, nodes);
-        UnaryCalls unaryCalls = new UnaryCalls(loop, nodes, options);
+        this.unaryCalls = new UnaryCalls(loop, nodes, options);
         this.refresher = new ClusterMapRefresher(loop, nodes, unaryCalls);
         SessionPosition session = new SessionPosition(cluster, refresher::notePartition);
         this.feeds =
@@ -89,15 +87,12 @@ public final class ClusterConnection implements AutoCloseable {
                         .intercept(calls)
                         .intercept(new LocalOnly())
                         .intercept(MemberCalls.interceptor())
-                        .eventLoopGroup(group)
+                        .eventLoopGroup(loop)
+                        .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
                         // A class would be instantiated by reflection, which native executables
                         // lack.
                         .channelFactory(
-                                () ->
-                                        disconnects.watch(
-                                                EPOLL
-                                                        ? new EpollSocketChannel()
-                                                        : new NioSocketChannel()),
+                                () -> disconnects.watch(new SelectorChannel(loop)),
                                 InetSocketAddress.class)
                         .directExecutor()
                         .disableServiceConfigLookUp()
@@ -109,6 +104,16 @@ public final class ClusterConnection implements AutoCloseable {
                         .userAgent(options.userAgent());
         self[0] = new Node(address, options.security().secure(channel).build(), calls);
         return self[0];
+    }
+
+    /// {@return the calls that wait for an answer or a retry} Only a short read of a feed and a
+    /// pipelined append are sure to count just once.
+    private int pendingCalls() {
+        int count = appends.count() + unaryCalls.pendingCount();
+        for (Node node : nodes.all()) {
+            count += node.calls.waitingCount();
+        }
+        return count;
     }
 
     private void wakeWatchdog() {
@@ -189,7 +194,7 @@ public final class ClusterConnection implements AutoCloseable {
                     refresher.reset();
                     restarts.incrementAndGet();
                 },
-                group.next());
+                loop);
     }
 
     public boolean isClosed() {
@@ -209,6 +214,6 @@ public final class ClusterConnection implements AutoCloseable {
                 break;
             }
         }
-        group.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(2_000);
+        loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(2_000);
     }
 }

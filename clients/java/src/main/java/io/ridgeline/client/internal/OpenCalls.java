@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +37,7 @@ public final class OpenCalls implements ClientInterceptor {
                     EventStoreGrpc.getSubscribeMethod().getFullMethodName());
 
     private final Set<Call<?, ?>> calls = ConcurrentHashMap.newKeySet();
+    private final AtomicInteger waitingCount = new AtomicInteger();
     private final Runnable onWaiting;
     private final AtomicBoolean heard = new AtomicBoolean();
     private final AtomicBoolean requested = new AtomicBoolean();
@@ -108,7 +110,12 @@ public final class OpenCalls implements ClientInterceptor {
     /// {@return whether some call waits for the node} Called on the event loop.
     boolean isWaiting() {
         return pipelines.stream().anyMatch(pipeline -> pipeline.oldestRequest.get() != null)
-                || calls.stream().anyMatch(call -> call.waitsWhileOpen);
+                || waitingCount() > 0;
+    }
+
+    /// {@return the number of open calls, except pipelines}
+    int waitingCount() {
+        return waitingCount.get();
     }
 
     /// {@return whether a request has been waiting since the last call of this method} Called on
@@ -165,14 +172,22 @@ public final class OpenCalls implements ClientInterceptor {
 
         @Override
         public synchronized void start(Listener<R> listener, Metadata headers) {
-            calls.add(this);
+            if (calls.add(this) && waitsWhileOpen) {
+                waitingCount.incrementAndGet();
+            }
             try {
                 super.start(new Answers(listener), headers);
             } catch (RuntimeException e) {
-                calls.remove(this);
+                forget();
                 throw e;
             }
             onRequest();
+        }
+
+        private void forget() {
+            if (calls.remove(this) && waitsWhileOpen) {
+                waitingCount.decrementAndGet();
+            }
         }
 
         // gRPC throws if a cancelled call is used, and the caller cannot know of this cancellation.
@@ -212,7 +227,7 @@ public final class OpenCalls implements ClientInterceptor {
 
             @Override
             public void onClose(Status status, Metadata trailers) {
-                calls.remove(Call.this);
+                forget();
                 String reason = abandonedBecause;
                 super.onClose(
                         reason != null && status.getCode() == Status.Code.CANCELLED

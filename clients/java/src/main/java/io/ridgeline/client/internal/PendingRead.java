@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /// A read for the shared call. It never completes exceptionally.
@@ -19,10 +20,24 @@ final class PendingRead extends CompletableFuture<ShortReadAnswer> {
     /// The token that a call of its own would have sent; null without one.
     final @Nullable String token;
 
-    PendingRead(long id, byte[] encoded, @Nullable String token) {
+    private final AtomicInteger unanswered;
+
+    /// @param unanswered counts this read until it is complete
+    PendingRead(long id, byte[] encoded, @Nullable String token, AtomicInteger unanswered) {
         this.id = id;
         this.encoded = encoded;
         this.token = token;
+        this.unanswered = unanswered;
+        unanswered.incrementAndGet();
+    }
+
+    @Override
+    public boolean complete(ShortReadAnswer answer) {
+        boolean isFirst = super.complete(answer);
+        if (isFirst) {
+            unanswered.decrementAndGet();
+        }
+        return isFirst;
     }
 
     /// Fails the read unless it is answered in time.

@@ -1,6 +1,5 @@
 package io.ridgeline.client.internal;
 
-import io.netty.channel.EventLoop;
 import io.ridgeline.api.v1.GetBoundsRequest;
 import io.ridgeline.api.v1.GetEventRequest;
 import io.ridgeline.api.v1.ReadQueryRequest;
@@ -10,6 +9,7 @@ import io.ridgeline.api.v1.ShortReadsRequest;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -19,12 +19,13 @@ final class ShortReads {
     /// Larger requests get a call of their own.
     private static final int REQUEST_BYTES_MAX = 1_024;
 
-    private final EventLoop loop;
+    private final CallerRunsEventLoop loop;
     private final ConnectionSecurity security;
     private final Map<Node, ReadPipeline> pipelines = new ConcurrentHashMap<>();
     private final AtomicLong lastId = new AtomicLong();
+    private final AtomicInteger unanswered = new AtomicInteger();
 
-    ShortReads(EventLoop loop, ConnectionSecurity security) {
+    ShortReads(CallerRunsEventLoop loop, ConnectionSecurity security) {
         this.loop = loop;
         this.security = security;
     }
@@ -34,15 +35,38 @@ final class ShortReads {
     /// @param timeoutNanos how long the node may wait for others; 0 for its own limit
     /// @return null if the request needs a call of its own
     @Nullable PendingRead send(Node node, Object request, long timeoutNanos) {
+        PendingRead read = prepare(request, timeoutNanos);
+        if (read != null) {
+            pipelineTo(node).submit(read);
+        }
+        return read;
+    }
+
+    /// Sends a request like [#send], for a thread that is going to wait for the answer.
+    @Nullable PendingRead sendBlocking(Node node, Object request) {
+        PendingRead read = prepare(request, 0);
+        if (read != null) {
+            loop.startBlocking(read, () -> pipelineTo(node).submit(read));
+        }
+        return read;
+    }
+
+    int unansweredCount() {
+        return unanswered.get();
+    }
+
+    private ReadPipeline pipelineTo(Node node) {
+        ReadPipeline pipeline = pipelines.get(node);
+        return pipeline != null
+                ? pipeline
+                : pipelines.computeIfAbsent(node, key -> new ReadPipeline(key, loop));
+    }
+
+    private @Nullable PendingRead prepare(Object request, long timeoutNanos) {
         ShortRead.Builder read = readOf(request);
         if (read == null) {
             return null;
         }
-        ReadPipeline pipeline = pipelines.get(node);
-        if (pipeline == null) {
-            pipeline = pipelines.computeIfAbsent(node, key -> new ReadPipeline(key, loop));
-        }
-
         if (timeoutNanos > 0) {
             read.setTimeoutMillis(
                     (int)
@@ -56,9 +80,7 @@ final class ShortReads {
         if (encoded.length > REQUEST_BYTES_MAX) {
             return null;
         }
-        PendingRead pending = new PendingRead(id, encoded, security.token());
-        pipeline.submit(pending);
-        return pending;
+        return new PendingRead(id, encoded, security.token(), unanswered);
     }
 
     private static ShortRead.@Nullable Builder readOf(Object request) {

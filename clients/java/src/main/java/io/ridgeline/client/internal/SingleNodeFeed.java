@@ -131,7 +131,7 @@ final class SingleNodeFeed implements Feed {
         }
         hasCallAnswered = false;
         Message message = request.next();
-        PendingRead shared = shortReads == null ? null : shortReads.send(node, message, 0);
+        PendingRead shared = shortReads == null ? null : shortReads.sendBlocking(node, message);
         if (shared != null) {
             call = new SharedFeedAttempt(node, shared);
             return;

@@ -45,7 +45,7 @@ public final class UnaryCalls {
     /// The end of the loop drops their next attempts, and their callers would wait for ever.
     private final Set<Call<?, ?>> unfinished = ConcurrentHashMap.newKeySet();
 
-    public UnaryCalls(EventLoop loop, Nodes nodes, ClientOptions options) {
+    UnaryCalls(CallerRunsEventLoop loop, Nodes nodes, ClientOptions options) {
         this.loop = loop;
         this.nodes = nodes;
         this.options = options;
@@ -56,6 +56,11 @@ public final class UnaryCalls {
     /// {@return the time for a call with all its attempts}
     public Duration timeout() {
         return options.timeout();
+    }
+
+    /// {@return the unfinished calls, plus the unanswered short reads}
+    int pendingCount() {
+        return unfinished.size() + shortReads.unansweredCount();
     }
 
     ShortReads shortReads() {
