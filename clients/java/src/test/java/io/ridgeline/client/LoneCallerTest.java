@@ -7,9 +7,11 @@ import static org.awaitility.Awaitility.await;
 import io.ridgeline.client.fake.FakeServer;
 import io.ridgeline.client.fake.InMemoryEventStore;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -74,6 +76,28 @@ class LoneCallerTest {
         client.subscribe(Source.all()).unordered().start(event -> {}).close();
 
         appendUntilTheCallerReadsItsAnswer();
+    }
+
+    @Test
+    void theSharedCallForAppendsDoesNotAskACallerForItsToken() {
+        FakeServer.cluster(List.of(server), List.of(Set.of(0, 1, 2, 3)));
+        Set<Thread> asked = ConcurrentHashMap.newKeySet();
+        Supplier<String> token =
+                () -> {
+                    asked.add(Thread.currentThread());
+                    return "t";
+                };
+        try (RidgelineClient own =
+                RidgelineClient.builder().servers(server.address()).token(token).build()) {
+            // Fetches the routing, for which any thread may ask.
+            assertThat(own.lineage().partitions()).isNotEmpty();
+            await().pollDelay(Duration.ofMillis(100)).until(() -> !asked.isEmpty());
+            asked.clear();
+
+            own.append("a").event("T", "1").send();
+        }
+
+        assertThat(asked).isNotEmpty().doesNotContain(Thread.currentThread());
     }
 
     @Test

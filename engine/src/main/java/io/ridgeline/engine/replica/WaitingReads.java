@@ -61,10 +61,7 @@ final class WaitingReads {
         } else {
             waiting.add(read);
             expect(read);
-            if (read.sequence() >= 0) {
-                // No coordinator has heard of this read.
-                context.announceReader();
-            }
+            context.announceReader();
             context.wakeBy(read.request().deadlineNanos());
         }
     }

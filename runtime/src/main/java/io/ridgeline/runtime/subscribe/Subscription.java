@@ -150,9 +150,6 @@ final class Subscription implements Reading<SubscribeFrame>, ScanSink {
             return true;
         }
         hasSent = true;
-        if (hasSentCaughtUp) {
-            subscriptions.onLiveEvent();
-        }
         return Objects.requireNonNull(output).accept(shown);
     }
 
@@ -197,6 +194,7 @@ final class Subscription implements Reading<SubscribeFrame>, ScanSink {
     private void sendCaughtUpOnce() {
         if (!hasSentCaughtUp && scan().isCaughtUp()) {
             hasSentCaughtUp = true;
+            subscriptions.announce();
             eventsSinceCheckpoint = 0;
             SubscribeFrame.Builder frame = SubscribeFrame.newBuilder();
             frame.getCaughtUpBuilder()

@@ -19,6 +19,7 @@ import io.ridgeline.runtime.read.scan.ScanRequest;
 import io.ridgeline.runtime.refusal.Refusal;
 import io.ridgeline.runtime.refusal.RefusedException;
 import io.ridgeline.runtime.shard.Partition;
+import io.ridgeline.runtime.thread.TimerThread;
 import io.ridgeline.spi.PartitionId;
 import java.time.Duration;
 import java.util.List;
@@ -29,6 +30,9 @@ import java.util.function.BooleanSupplier;
 
 /// The open subscriptions of a node, which it wakes for new events. Thread-safe.
 public final class Subscriptions {
+    /// Coordinators remember a subscriber for five seconds.
+    private static final Duration ANNOUNCE_EVERY = Duration.ofSeconds(2);
+
     private final NodeContext context;
     private final Executor executor;
     private final int subscriptionsMax;
@@ -44,12 +48,12 @@ public final class Subscriptions {
         roundedPositions = new RoundedPositions(new InternalScans(reads));
         this.subscriptionsMax = settings.subscriptionsMax();
         Duration interval = settings.checkpointInterval();
-        context.threads()
-                .timer("checkpoints")
-                .repeat(
-                        interval,
-                        interval,
-                        () -> subscriptions.keySet().forEach(Subscription::onCheckpointTimer));
+        TimerThread timer = context.threads().timer("checkpoints");
+        timer.repeat(
+                interval,
+                interval,
+                () -> subscriptions.keySet().forEach(Subscription::onCheckpointTimer));
+        timer.repeat(ANNOUNCE_EVERY, ANNOUNCE_EVERY, this::announce);
     }
 
     /// Adds a partition, so that subscriptions are notified of its new events. Called before its
@@ -127,9 +131,11 @@ public final class Subscriptions {
         notifier(partition).add(partition.stream(), call);
     }
 
-    /// Notes that a subscription has sent a new event.
-    void onLiveEvent() {
-        context.time().waiters().announceSubscriber();
+    /// Tells the coordinators if subscribers wait here, so that this node hears of commits at once.
+    void announce() {
+        if (!subscriptions.isEmpty()) {
+            context.time().waiters().announceSubscriber();
+        }
     }
 
     /// Closes a subscription, if it was opened.

@@ -77,7 +77,7 @@ public final class ClosedTimeWaiters {
     }
 
     /// Asks the coordinators to tell this node of commits at once, for a subscriber that needs no
-    /// closed times. Call it for each new event.
+    /// closed times. Repeat it while the subscriber waits.
     public void announceSubscriber() {
         long now = System.nanoTime();
         if (now - announcedAt >= ANNOUNCE_NANOS) {

@@ -96,6 +96,7 @@ public interface LogBucket extends AutoCloseable {
     ///
     /// The step only waits for the disk, and leaves a failure to `sync`. Meanwhile, the owner may
     /// call any method. It hardly ever changes a log then, so such a call may wait for the step.
+    /// Since SPI 2.4.
     ///
     /// @return the step; empty if `sync` does all the work
     /// @throws StorageException like `sync`

@@ -4,7 +4,6 @@ import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.Status;
-import io.netty.channel.EventLoop;
 import io.ridgeline.api.v1.PartitionCoordinator;
 import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.Outcome;
@@ -36,7 +35,7 @@ public final class AppendDispatcher implements AppendPipeline.Listener {
     private static final int LOST_CONNECTIONS_MAX = 2;
     private static final int HOPS_AT_ONCE = 3;
 
-    private final EventLoop loop;
+    private final CallerRunsEventLoop loop;
     private final Nodes nodes;
     private final ClusterMapRefresher refresher;
     private final ClientOptions options;
@@ -61,8 +60,8 @@ public final class AppendDispatcher implements AppendPipeline.Listener {
 
     /// @param budget holds room for each append until it is settled
     /// @param session notes the appends that took effect
-    public AppendDispatcher(
-            EventLoop loop,
+    AppendDispatcher(
+            CallerRunsEventLoop loop,
             Nodes nodes,
             ClusterMapRefresher refresher,
             ClientOptions options,

@@ -11,7 +11,6 @@ import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.Status;
-import io.netty.channel.EventLoop;
 import io.ridgeline.api.v1.Error;
 import io.ridgeline.api.v1.PartitionCoordinator;
 import io.ridgeline.api.wire.MalformedProtoException;
@@ -65,7 +64,7 @@ final class AppendPipeline {
     private static final int READY_BYTES = 1024 * 1024;
 
     private final Node node;
-    private final EventLoop loop;
+    private final CallerRunsEventLoop loop;
     private final Listener listener;
     private final ArrayDeque<PendingAppend<?>> queue = new ArrayDeque<>();
     private final ArrayDeque<PendingAppend<?>> unanswered = new ArrayDeque<>();
@@ -83,7 +82,7 @@ final class AppendPipeline {
     /// Distinguishes callbacks of the current call from late ones of earlier calls.
     private int generation;
 
-    AppendPipeline(Node node, EventLoop loop, Listener listener) {
+    AppendPipeline(Node node, CallerRunsEventLoop loop, Listener listener) {
         this.node = node;
         this.loop = loop;
         this.listener = listener;
@@ -101,7 +100,12 @@ final class AppendPipeline {
         while (!queue.isEmpty()) {
             ClientCall<List<byte[]>, List<byte[]>> current = call;
             if (current == null) {
-                open();
+                if (loop.isBorrowed()) {
+                    // All threads share the call, so its token must not depend on this caller.
+                    loop.executeOnOwnThread(this::flush);
+                } else {
+                    open();
+                }
                 return;
             }
             // The call is not connected yet, or the network is slower than this client. Appends
@@ -282,12 +286,14 @@ final class AppendPipeline {
     }
 
     /// Ends the call if the node has not answered an append for too long, although the [Watchdog]
-    /// sees no reason: its disk may hang.
+    /// sees no reason: its disk may hang, or there is no witness.
     void checkStalled(long nowNanos, long stallNanos) {
         PendingAppend<?> oldest = unanswered.peek();
         if (oldest != null && nowNanos - oldest.sentNanos > stallNanos) {
             node.failed(nowNanos, false, node.address + " does not answer");
             cancel("no answer");
+            // If the connection drops packets, keepalive would notice that only after the timeout.
+            node.channel.enterIdle();
             lost(
                     Failure.of(
                             ErrorCode.UNAVAILABLE,

@@ -114,6 +114,17 @@ final class CallerRunsEventLoop extends SingleThreadEventLoop {
         }
     }
 
+    /// {@return whether a caller runs the loop} Called on the loop.
+    boolean isBorrowed() {
+        return !Thread.currentThread().equals(ownThread);
+    }
+
+    /// Queues a task, and makes a caller that runs the loop give it back first.
+    void executeOnOwnThread(Runnable task) {
+        execute(task);
+        wakeup(false);
+    }
+
     private boolean tryBorrow() {
         if (pendingCalls.getAsInt() > 1) {
             if (wasAlone) {

@@ -302,7 +302,7 @@ final class SelectorChannel extends AbstractChannel {
         }
 
         /// Netty warns of each option that is refused. gRPC sets `SO_KEEPALIVE`, which is always
-        /// on, and `TCP_USER_TIMEOUT` if it finds Netty's epoll, which the JDK does not offer.
+        /// on. Its older versions also set `TCP_USER_TIMEOUT` if they find Netty's epoll.
         @Override
         public <T> boolean setOption(ChannelOption<T> option, T value) {
             return super.setOption(option, value)
