@@ -487,9 +487,9 @@ public final class RidgelineClient implements AutoCloseable {
 
         /// Logs in with tokens that expire.
         ///
-        /// @param source returns a valid token, without blocking; called for each read, and for
-        ///   each other call to a server. When a token expires, the server ends long calls, and the
-        ///   client repeats them with the next one.
+        /// @param source returns a valid token, without blocking; called on any thread, for each
+        ///   read, and for each other call to a server. When a token expires, the server ends long
+        ///   calls, and the client repeats them with the next one.
         public Builder token(Supplier<String> source) {
             token = source;
             return this;

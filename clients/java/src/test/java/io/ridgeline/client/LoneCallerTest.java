@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -84,20 +85,27 @@ class LoneCallerTest {
         Set<Thread> asked = ConcurrentHashMap.newKeySet();
         Supplier<String> token =
                 () -> {
-                    asked.add(Thread.currentThread());
+                    if (opensTheSharedCall()) {
+                        asked.add(Thread.currentThread());
+                    }
                     return "t";
                 };
         try (RidgelineClient own =
                 RidgelineClient.builder().servers(server.address()).token(token).build()) {
-            // Fetches the routing, for which any thread may ask.
+            // The loop can be borrowed once it is idle.
             assertThat(own.lineage().partitions()).isNotEmpty();
-            await().pollDelay(Duration.ofMillis(100)).until(() -> !asked.isEmpty());
-            asked.clear();
+            await().pollDelay(Duration.ofMillis(100)).until(asked::isEmpty);
 
             own.append("a").event("T", "1").send();
         }
 
         assertThat(asked).isNotEmpty().doesNotContain(Thread.currentThread());
+    }
+
+    /// A request for the routing is a call of its own, for which any thread may ask.
+    private static boolean opensTheSharedCall() {
+        return Stream.of(Thread.currentThread().getStackTrace())
+                .anyMatch(frame -> frame.toString().contains("AppendPipeline.open("));
     }
 
     @Test
