@@ -53,8 +53,8 @@ final class ModelStorage implements NodeStorage {
     }
 
     @Override
-    public int beginSync() {
-        return bucket().beginSync();
+    public int startSync() {
+        return bucket().startSync();
     }
 
     @Override

@@ -26,7 +26,7 @@ public interface NodeStorage extends PrefixHashes {
     /// Begins a sync of everything written so far.
     ///
     /// @return the mark to pass to [#completeSync]
-    int beginSync();
+    int startSync();
 
     /// Completes a sync.
     void completeSync(int mark);

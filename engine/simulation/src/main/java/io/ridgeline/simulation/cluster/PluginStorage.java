@@ -92,7 +92,7 @@ final class PluginStorage implements NodeStorage {
     }
 
     @Override
-    public int beginSync() {
+    public int startSync() {
         throw new UnsupportedOperationException("the plugin syncs at once");
     }
 

@@ -420,7 +420,7 @@ public final class SimNode {
 
     private void afterTurn(Shard own) {
         if (!syncing && !storageFailed && storage.isDirty()) {
-            beginSync();
+            startSync();
         }
         if (!inbox.isEmpty()) {
             wake();
@@ -467,12 +467,12 @@ public final class SimNode {
         }
     }
 
-    private void beginSync() {
+    private void startSync() {
         syncing = true;
         syncBeganAt = queue.now();
         // Like the runtime, repeats maintenance after each write until nothing is left to do.
         maintenanceDue = true;
-        syncMark = overlapping ? storage.beginSync() : 0;
+        syncMark = overlapping ? storage.startSync() : 0;
         int expectedGeneration = generation;
         long nanos = syncNanos / 2 + random.between(0, syncNanos) + slowSyncNanos;
         queue.at(

@@ -287,7 +287,7 @@ public final class SimBucket implements LogBucket, PrefixHashes {
     /// Begins a sync of everything written so far.
     ///
     /// @return the number of writes that it covers, for [#completeSync]
-    public int beginSync() {
+    public int startSync() {
         dirtyFrom = disk.cache().size();
         return dirtyFrom;
     }
@@ -332,7 +332,7 @@ public final class SimBucket implements LogBucket, PrefixHashes {
 
     @Override
     public void sync() {
-        completeSync(beginSync());
+        completeSync(startSync());
     }
 
     @Override

@@ -124,7 +124,7 @@ class SimDiskTest {
             SimBucket bucket = new SimBucket(disk);
             PartitionLog log = bucket.open(PARTITION);
             append(log, 1, 3);
-            int mark = bucket.beginSync();
+            int mark = bucket.startSync();
             log.truncateAfter(1);
             append(log, 2, 2);
             bucket.completeSync(mark);
