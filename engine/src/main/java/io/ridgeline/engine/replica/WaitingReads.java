@@ -61,7 +61,6 @@ final class WaitingReads {
         } else {
             waiting.add(read);
             expect(read);
-            context.announceReader();
             context.wakeBy(read.request().deadlineNanos());
         }
     }

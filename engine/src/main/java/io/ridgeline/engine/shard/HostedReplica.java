@@ -278,13 +278,8 @@ final class HostedReplica implements ReplicaHost {
     }
 
     @Override
-    public long watermarkDueAt(NodeId to) {
-        return shard.closedTimes().watermarkDueAt(partition, to);
-    }
-
-    @Override
-    public void announceReader() {
-        shard.closedTimes().announceReader();
+    public boolean hasReaders(NodeId node) {
+        return shard.closedTimes().hasReaders(node);
     }
 
     @Override

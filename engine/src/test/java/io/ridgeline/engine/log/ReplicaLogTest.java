@@ -241,12 +241,9 @@ class ReplicaLogTest {
         }
 
         @Override
-        public long watermarkDueAt(NodeId to) {
-            return 0;
+        public boolean hasReaders(NodeId node) {
+            return false;
         }
-
-        @Override
-        public void announceReader() {}
 
         @Override
         public void onWriteConfirmed() {}
