@@ -65,7 +65,7 @@ final class CommandCostsTable {
                             .orElseThrow();
         }
 
-        /// {@return whether a kind of thread takes 2 µs of a call, or wakes up for every twentieth}
+        /// {@return whether a kind of thread costs at least 2 µs or 0.05 wake-ups per call}
         boolean isNotable(Usage kind) {
             return kind.nanos() >= 2_000 * calls || 20 * kind.wakeUps() >= calls;
         }
