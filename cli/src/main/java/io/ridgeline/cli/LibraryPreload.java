@@ -23,8 +23,7 @@ final class LibraryPreload {
     private LibraryPreload() {}
 
     /// {@return an action that waits for the thread} Run it before using these libraries, since two
-    /// threads can deadlock in initializers that depend on each other. Also run it before the
-    /// process ends, since Netty has a temporary file meanwhile.
+    /// threads can deadlock in initializers that depend on each other.
     static Runnable start() {
         Thread thread = Thread.ofPlatform().name("preload").start(LibraryPreload::initialize);
         return () -> {

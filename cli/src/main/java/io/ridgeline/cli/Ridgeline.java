@@ -141,11 +141,6 @@ public final class Ridgeline implements Runnable, Supplier<Terminal> {
         // Otherwise, picocli searches the jar for Groovy.
         System.setProperty("picocli.disable.closures", "true");
         boolean isNative = System.getProperty("org.graalvm.nativeimage.imagecode") != null;
-        if (isNative) {
-            // A native executable would have to unpack Netty's library first, which takes longer
-            // than most commands.
-            System.setProperty("io.netty.transport.noNative", "true");
-        }
         Terminal terminal = Terminal.ofProcess();
         String[] decoded;
         try {
@@ -157,9 +152,7 @@ public final class Ridgeline implements Runnable, Supplier<Terminal> {
         }
         Runnable awaitLibraries =
                 isNative || !mayConnect(decoded) ? () -> {} : LibraryPreload.start();
-        int exit = run(terminal, awaitLibraries, decoded);
-        awaitLibraries.run();
-        System.exit(exit);
+        System.exit(run(terminal, awaitLibraries, decoded));
     }
 
     private static boolean mayConnect(String... arguments) {
