@@ -41,8 +41,19 @@ final class BackgroundSync {
         return meanSyncNanos >= SYNC_NANOS_MIN && nanoTime.getAsLong() - wantedUntil < 0;
     }
 
-    /// Notes that a read has arrived during a sync.
-    void onRead() {
+    /// A sync begins, in the background or not. Earlier reads have not met it.
+    void onSyncBegun() {
+        boolean _ = mailbox.forgetReads();
+    }
+
+    /// The sync has succeeded. If reads have arrived meanwhile, further ones are expected.
+    void onSyncEnded() {
+        if (mailbox.forgetReads()) {
+            onRead();
+        }
+    }
+
+    private void onRead() {
         wantedUntil = nanoTime.getAsLong() + REMEMBER_NANOS;
     }
 

@@ -667,7 +667,7 @@ public final class ShardLoop implements Ports {
     private void sync(int appends) {
         long startedAt = timing.syncClock().getAsLong();
         activity.beginDiskWork(System.nanoTime());
-        boolean _ = mailbox.forgetReads();
+        backgroundSync.onSyncBegun();
         try {
             if (thread.equals(Thread.currentThread())
                     && backgroundSync.isWanted(groupCommit.meanSyncNanos())) {
@@ -684,9 +684,7 @@ public final class ShardLoop implements Ports {
         activity.endSync(now);
         diskUsedAt = now;
         turnTimes.syncedAt = now;
-        if (mailbox.forgetReads()) {
-            backgroundSync.onRead();
-        }
+        backgroundSync.onSyncEnded();
         inlinePolicy.onSynced(syncNanos);
         groupCommit.onSynced(appends, syncNanos, now);
         listener.onSynced(this, syncNanos);
