@@ -217,7 +217,7 @@ class ClusterTest {
     }
 
     /// Each write costs one message and one acknowledgement per follower. The watermark is sent
-    /// with the next write, and in a message of its own only if none follows.
+    /// with the next write, and in a message of its own only if none follows within 50 ms.
     @Test
     void theWatermarkTravelsWithTheNextWrite() {
         TestCluster cluster = started(3);
@@ -227,7 +227,7 @@ class ClusterTest {
 
         // The difference includes heartbeats.
         assertThat(cluster.messages - before).isLessThan(4 * writes + 100);
-        cluster.run(10 * MILLI);
+        cluster.run(55 * MILLI);
         cluster.assertReplicasEqual();
     }
 
@@ -244,7 +244,7 @@ class ClusterTest {
         // A write and an acknowledgement for each follower, and some heartbeats.
         assertThat(cluster.messages - messages).isLessThan(4 * writes + 200);
         assertThat(cluster.timers - timers).as("timers").isLessThan(writes);
-        cluster.run(10 * MILLI);
+        cluster.run(55 * MILLI);
         cluster.assertReplicasEqual();
     }
 

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ridgeline.engine.TestCluster.Node;
 import io.ridgeline.engine.message.NodeMessage.CloseRequest;
 import io.ridgeline.engine.request.AppendResult;
+import io.ridgeline.engine.request.ReadIndexRequest;
 import io.ridgeline.engine.request.ReadIndexResult;
 import io.ridgeline.engine.state.ClosedTime;
 import io.ridgeline.spi.PartitionId;
@@ -14,6 +15,7 @@ import io.ridgeline.spi.event.NewEvent;
 import io.ridgeline.spi.event.Transaction;
 import io.ridgeline.spi.quorum.Quorum;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
@@ -52,6 +54,11 @@ class ReadersAtFollowersTest {
     private boolean hearsOfCommitAtOnce() {
         cluster.run(100 * MILLI - cluster.now % (100 * MILLI) + MILLI);
         follower.closed.clear();
+        append();
+        return hasHeard();
+    }
+
+    private void append() {
         NewEvent event =
                 new NewEvent(
                         new UUID(1, cluster.now),
@@ -67,6 +74,9 @@ class ReadersAtFollowersTest {
                 cluster.append(coordinator, partition, Transaction.of("key", List.of(event)));
         cluster.run(10 * DELAY);
         assertThat(answers).singleElement().isInstanceOf(AppendResult.Appended.class);
+    }
+
+    private boolean hasHeard() {
         return watermarkOf(follower) == watermarkOf(coordinator);
     }
 
@@ -84,6 +94,49 @@ class ReadersAtFollowersTest {
 
         cluster.run(6 * SECOND);
         assertThat(hearsOfCommitAtOnce()).isFalse();
+    }
+
+    @Test
+    void theCommitOfASingleWriteIsToldWithinFiveMilliseconds() {
+        assertThat(hearsOfCommitAtOnce()).isFalse();
+
+        cluster.run(5 * MILLI);
+
+        assertThat(hasHeard()).isTrue();
+    }
+
+    @Test
+    void theLastCommitOfABurstWaitsUpToFiftyMillisecondsForAnotherWrite() {
+        assertThat(hearsOfCommitAtOnce()).isFalse();
+        append();
+
+        cluster.run(20 * MILLI);
+        assertThat(hasHeard()).isFalse();
+        cluster.run(30 * MILLI);
+        assertThat(hasHeard()).isTrue();
+    }
+
+    @Test
+    void aSessionReadWaitsForNoTimer() {
+        assertThat(hearsOfCommitAtOnce()).isFalse();
+        append();
+        long sequence = Objects.requireNonNull(coordinator.published.get(partition)).lastSequence();
+        List<ReadIndexResult> answers = new ArrayList<>();
+
+        follower.shard()
+                .onReadIndex(
+                        new ReadIndexRequest(
+                                partition,
+                                new ReadIndexRequest.Level.Session(0, sequence),
+                                cluster.now + SECOND,
+                                answers::add),
+                        cluster.now);
+        follower.turn();
+        assertThat(answers).isEmpty();
+        cluster.run(10 * DELAY);
+
+        assertThat(answers).singleElement().isInstanceOf(ReadIndexResult.Ready.class);
+        assertThat(hearsOfCommitAtOnce()).isTrue();
     }
 
     @Test

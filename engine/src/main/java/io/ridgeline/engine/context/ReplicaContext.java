@@ -57,8 +57,12 @@ public interface ReplicaContext {
     /// Gathers a closed time for a node that has asked for it, which may be this one.
     void sendClosed(NodeId to, ClosedTime closed);
 
-    /// {@return whether readers of a node have lately waited for new events}
-    boolean hasReaders(NodeId node);
+    /// {@return the time until which a new watermark may wait for another message to a node; the
+    /// present if its readers have lately waited for new events}
+    long watermarkDueAt(NodeId to);
+
+    /// Asks the coordinators to tell this node of commits at once, because a read waits for one.
+    void announceReader();
 
     /// Notes that this coordinator has confirmed a write of a client.
     void onWriteConfirmed();

@@ -36,11 +36,6 @@ import org.jspecify.annotations.Nullable;
 /// A lagging one is only told where the log ends, and asks for pages. Entries that are not
 /// acknowledged are sent again, with back-off and jitter. A slow replica never delays the others.
 public final class Replication {
-    /// The time that a new watermark waits for the next write of any partition of the shard, with
-    /// which it travels. A message of its own for each write would wake every replica twice. Times
-    /// are multiples of it, so that partitions share them.
-    private static final long CONFIRM_NANOS = 5_000_000;
-
     /// Entries are sent again at the first timeout if they take at most this fraction of a message.
     private static final int RESENT_FRACTION = 16;
 
@@ -465,12 +460,11 @@ public final class Replication {
             return;
         }
         long now = context.now();
-        if (context.hasReaders(progress.node)) {
-            progress.confirmAt = now;
-        } else if (progress.confirmAt == Long.MAX_VALUE) {
-            progress.confirmAt = (now / CONFIRM_NANOS + 1) * CONFIRM_NANOS;
+        long dueAt = context.watermarkDueAt(progress.node);
+        if (dueAt > now && progress.confirmAt == Long.MAX_VALUE) {
             context.piggybackWatermark(progress.node);
         }
+        progress.confirmAt = Math.min(progress.confirmAt, dueAt);
         if (progress.confirmAt > now) {
             context.wakeBy(progress.confirmAt);
             return;

@@ -61,6 +61,7 @@ final class WaitingReads {
         } else {
             waiting.add(read);
             expect(read);
+            context.announceReader();
             context.wakeBy(read.request().deadlineNanos());
         }
     }

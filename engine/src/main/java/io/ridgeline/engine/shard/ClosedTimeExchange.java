@@ -21,6 +21,9 @@ import java.util.function.LongSupplier;
 /// Passes requests to close a time to the coordinators of a bucket, and their answers back. All
 /// partitions share one message for each node. Nothing is repeated here: readers ask again.
 final class ClosedTimeExchange {
+    /// The time between two announcements of a waiting reader. Coordinators remember it for longer.
+    private static final long ANNOUNCE_NANOS = 1_000_000_000;
+
     private final NodeId self;
     private final Ports ports;
     private final ReplicaTable replicas;
@@ -28,6 +31,8 @@ final class ClosedTimeExchange {
     private final Forwarding forwarding;
     private final LongSupplier now;
     private final ReadingNodes readers = new ReadingNodes();
+    private final WatermarkDelay watermarkDelay = new WatermarkDelay();
+    private long nextAnnouncementAt = Long.MIN_VALUE;
 
     /// The writes that were confirmed in this turn.
     private int confirmedWrites;
@@ -67,7 +72,19 @@ final class ClosedTimeExchange {
         coordinators.forEach(node -> peers.send(node, Lane.CONTROL, new CloseRequest(time)));
     }
 
+    /// A read at this node waits for a watermark.
+    void announceReader() {
+        if (now.getAsLong() >= nextAnnouncementAt) {
+            nextAnnouncementAt = now.getAsLong() + ANNOUNCE_NANOS;
+            request(CloseRequest.NO_TIME);
+        }
+    }
+
     void onRequest(NodeId node, long time) {
+        if (!node.equals(self) && !readers.contains(node, now.getAsLong())) {
+            // The watermarks that wait for a write leave at the end of this turn.
+            replicas.callAll(replica -> replica.host().touch());
+        }
         boolean isOrdered = time != CloseRequest.NO_TIME;
         readers.onRequest(node, isOrdered, now.getAsLong());
         if (isOrdered) {
@@ -75,8 +92,11 @@ final class ClosedTimeExchange {
         }
     }
 
-    boolean hasReaders(NodeId node) {
-        return readers.contains(node, now.getAsLong());
+    long watermarkDueAt(PartitionId partition, NodeId to) {
+        long nowNanos = now.getAsLong();
+        return readers.contains(to, nowNanos)
+                ? nowNanos
+                : watermarkDelay.dueAt(partition.isSystem(), nowNanos);
     }
 
     void onWriteConfirmed() {
@@ -88,6 +108,9 @@ final class ClosedTimeExchange {
     void anticipate(NodeClock clock) {
         if (confirmedWrites == 1) {
             readers.takeUnasked(now.getAsLong()).forEach(node -> close(node, clock.latest()));
+        }
+        if (confirmedWrites > 0) {
+            watermarkDelay.onWritesConfirmed(now.getAsLong());
         }
         confirmedWrites = 0;
     }

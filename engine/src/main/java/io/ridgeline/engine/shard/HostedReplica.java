@@ -278,8 +278,13 @@ final class HostedReplica implements ReplicaHost {
     }
 
     @Override
-    public boolean hasReaders(NodeId node) {
-        return shard.closedTimes().hasReaders(node);
+    public long watermarkDueAt(NodeId to) {
+        return shard.closedTimes().watermarkDueAt(partition, to);
+    }
+
+    @Override
+    public void announceReader() {
+        shard.closedTimes().announceReader();
     }
 
     @Override

@@ -241,9 +241,12 @@ class ReplicaLogTest {
         }
 
         @Override
-        public boolean hasReaders(NodeId node) {
-            return false;
+        public long watermarkDueAt(NodeId to) {
+            return 0;
         }
+
+        @Override
+        public void announceReader() {}
 
         @Override
         public void onWriteConfirmed() {}

@@ -40,6 +40,11 @@ final class MessageScenarios {
                         new Scenario.Setup(5),
                         MessageScenarios::oldAck),
                 scenario(
+                        "C5: a watermark beyond a tail that was replaced",
+                        "CONFIRM_MATCHED_ONLY",
+                        new Scenario.Setup(3),
+                        MessageScenarios::watermarkBeyondStaleTail),
+                scenario(
                         "C7: a sync that ends after a truncation",
                         "DURABLE_NAMES_EPOCH",
                         new Scenario.Setup(5, 0, SyncMode.OVERLAPPING_BY_POSITION),
@@ -144,6 +149,21 @@ final class MessageScenarios {
         }
         driver.heal();
         driver.run(6);
+    }
+
+    /// A appends X alone, and B confirms other entries in its place. A hears of B's watermark
+    /// before it gets the entries that replace X.
+    private static void watermarkBeyondStaleTail(ScenarioDriver driver) {
+        SimNode a = driver.startUpgraded();
+        SimNode b = driver.otherThan(a);
+        driver.isolate(a);
+        appendAll(driver, a, 1);
+        forceUntilCoordinator(driver, b);
+        driver.appendAcknowledged(b);
+        driver.heal();
+        driver.hold(null, a, PartitionSyncResponse.class, 1_000_000_000L);
+        driver.appendAcknowledged(b);
+        driver.run(3);
     }
 
     private static void appendAll(ScenarioDriver driver, SimNode node, int count) {

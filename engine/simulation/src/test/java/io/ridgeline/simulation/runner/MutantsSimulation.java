@@ -24,7 +24,6 @@ class MutantsSimulation {
                 "ACK_AFTER_SYNC",
                 "ADOPT_BEST_LOG",
                 "CONDITIONS_CHECKED",
-                "CONFIRM_MATCHED_ONLY",
                 "CONFLICT_WAITS",
                 "CONTENT_COMPARED",
                 "CUT_ONLY_WHERE_DIFFERENT",
