@@ -29,6 +29,13 @@ public final class Protocol {
     /// The first version in which the prefix of a group can stand for all tenants.
     public static final int ANY_TENANT = 9;
 
+    /// The first log version whose coordinators keep rule F6, and whose configuration can contain a
+    /// recovery without loss.
+    public static final int LOSSLESS_RECOVERY = 9;
+
+    /// The first version whose nodes keep the preferred zone of a layout.
+    public static final int PREFERRED_ZONE = 9;
+
     /// The versions of the last release and of this one. A log with an older version can be read,
     /// and its coordinator raises it to the lower one before it appends anything else (V4).
     public static final ProtocolVersions VERSIONS = new ProtocolVersions(8, 9);

@@ -52,12 +52,10 @@ record ChangeQuorumHandler(
 
     /// A change that cannot be confirmed would block all writes, and all changes that could help.
     private @Nullable Refused check(Configuration latest, Configuration next) {
-        Quorum old = latest.quorum();
         Quorum quorum = next.quorum();
         int inService = latest.counted((_, id) -> id.equals(Member.NO_STORAGE) ? -1 : 0).size();
         int confirming = latest.counted((node, _) -> confirms(node) ? 0 : -1).size();
-        // The entry also needs enough members to meet every takeover by the old quorum (C10).
-        int needed = Math.max(quorum.write(), old.replicas() - old.takeover() + 1);
+        int needed = Math.max(quorum.write(), latest.neededToConfirm(next));
         int configured = context.settings().quorumOf(quorum.replicas()).write();
         if (AdaptationPolicy.margin(quorum, inService) < 0) {
             return new Refused(

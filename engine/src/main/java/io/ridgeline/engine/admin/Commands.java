@@ -9,7 +9,7 @@ import io.ridgeline.engine.command.AdminCommand.ChangeQuorum;
 import io.ridgeline.engine.command.AdminCommand.ChangeReplica;
 import io.ridgeline.engine.command.AdminCommand.FinishRestore;
 import io.ridgeline.engine.command.AdminCommand.FinishUpgrade;
-import io.ridgeline.engine.command.AdminCommand.Recover;
+import io.ridgeline.engine.command.AdminCommand.RecoveryCommand;
 import io.ridgeline.engine.command.AdminCommand.Rejoin;
 import io.ridgeline.engine.command.AdminCommand.RestoreTransactions;
 import io.ridgeline.engine.command.AdminCommand.SkipEvent;
@@ -41,7 +41,7 @@ public final class Commands {
         ReplicaHost host = replica.host();
         return switch (command) {
             case SyncReplica _ -> new SyncReplicaHandler(replica).handle();
-            case Recover recover -> new RecoverHandler(replica, log, host).handle(recover);
+            case RecoveryCommand recover -> new RecoverHandler(replica, log, host).handle(recover);
             case Rejoin rejoin -> new RejoinHandler(replica, log, host).handle(rejoin);
             case TransferCoordinator transfer ->
                     new TransferHandler(replica, log, host).handle(transfer);

@@ -1,6 +1,7 @@
 package io.ridgeline.engine.admin;
 
 import io.ridgeline.engine.command.AdminCommand.Recover;
+import io.ridgeline.engine.command.AdminCommand.RecoveryCommand;
 import io.ridgeline.engine.command.CommandResult;
 import io.ridgeline.engine.command.CommandResult.Refused;
 import io.ridgeline.engine.command.CommandResult.Refused.Kind;
@@ -9,9 +10,9 @@ import io.ridgeline.engine.replica.PartitionReplica;
 import io.ridgeline.engine.replica.ReplicaHost;
 import org.jspecify.annotations.Nullable;
 
-/// Starts a `Recovery` if this replica can continue the partition alone.
+/// Starts a `Recovery` if this replica can continue the partition.
 record RecoverHandler(PartitionReplica replica, ReplicaLog log, ReplicaHost host) {
-    @Nullable CommandResult handle(Recover command) {
+    @Nullable CommandResult handle(RecoveryCommand command) {
         if (replica.recovery().isActive()) {
             return new Refused(Kind.BUSY, "another recovery is under way; try again");
         }
@@ -22,11 +23,11 @@ record RecoverHandler(PartitionReplica replica, ReplicaLog log, ReplicaHost host
         return refusal;
     }
 
-    private @Nullable Refused check(Recover command) {
-        if (!log.last().equals(command.expectedLast())) {
+    private @Nullable Refused check(RecoveryCommand command) {
+        if (command instanceof Recover alone && !log.last().equals(alone.expectedLast())) {
             return new Refused(
                     Kind.WRONG_STATE, "the log has changed since the dry run; repeat the dry run");
-        } else if (replica.isStopped() && !replica.isFenced()) {
+        } else if (replica.isStopped() && !(replica.isFenced() && command instanceof Recover)) {
             return new Refused(
                     Kind.WRONG_STATE,
                     "this replica has stopped (%s); restart the node, or choose another replica"

@@ -77,6 +77,16 @@ public sealed interface AdminCommand {
     record SyncReplica(PartitionId partition, Consumer<CommandResult> reply)
             implements AdminCommand {}
 
+    /// Continues a partition that has lost its quorum.
+    sealed interface RecoveryCommand extends AdminCommand {
+        /// {@return whether to check the command without executing it}
+        boolean dryRun();
+    }
+
+    /// Lets this node take over with the members that answer, if they have every confirmed entry.
+    record RecoverWithoutLoss(PartitionId partition, boolean dryRun, Consumer<CommandResult> reply)
+            implements RecoveryCommand {}
+
     /// Continues a partition that has lost its quorum for good, with the log on this node alone.
     ///
     /// @param expectedLast the end of this log, as the operator has seen it
@@ -89,7 +99,7 @@ public sealed interface AdminCommand {
             String reason,
             boolean dryRun,
             Consumer<CommandResult> reply)
-            implements AdminCommand {}
+            implements RecoveryCommand {}
 
     /// Deletes the fenced replica on this node, so that it can join the recovered partition.
     ///

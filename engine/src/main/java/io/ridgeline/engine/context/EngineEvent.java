@@ -104,6 +104,9 @@ public sealed interface EngineEvent {
     /// The replica on this node has stopped, because the partition was recovered without it.
     record Fenced(PartitionId partition) implements EngineEvent {}
 
+    /// The replica on this node has stopped, because both halves of the partition were recovered.
+    record RivalFound(PartitionId partition) implements EngineEvent {}
+
     /// The replica on this node has lost its memory.
     record BecameBlank(PartitionId partition, String reason) implements EngineEvent {}
 

@@ -29,6 +29,16 @@ public interface FailureDetector {
     /// {@return whether a node, which may be this one, should leave coordinating to others}
     boolean isSick(NodeId node);
 
+    /// {@return whether a node, which may be this one, is in the zone that should coordinate}
+    boolean isPreferred(NodeId node);
+
+    /// {@return whether one node should rather coordinate than another one, if both are well} The
+    /// preferred zone comes first, and then the age.
+    default boolean comesBefore(Incarnation one, Incarnation other) {
+        boolean isPreferred = isPreferred(one.node());
+        return isPreferred == isPreferred(other.node()) ? one.compareTo(other) < 0 : isPreferred;
+    }
+
     /// {@return the other nodes whose disk has no space for new events}
     Set<NodeId> fullPeers();
 

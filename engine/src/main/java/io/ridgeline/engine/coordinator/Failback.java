@@ -11,7 +11,8 @@ import io.ridgeline.spi.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /// Gives a partition to the replica that should coordinate it, once that has caught up, after a
-/// delay. A layout names this replica; without one, it is the oldest (M1, M2).
+/// delay. A layout names this replica; without one, it is the oldest (M1, M2). While that replica
+/// is away, another one in the preferred zone stands in for it (M20).
 ///
 /// Preference never deposes a coordinator: failback is a transfer. A partition that an operator has
 /// placed here stays, and a replica with a slow disk gets nothing (H13).
@@ -106,9 +107,11 @@ public final class Failback {
     /// {@return the replica that the layout prefers, if it is another one and has caught up}
     private @Nullable NodeId preferred() {
         Progress progress = replication.of(replicas.placement().nodes().getFirst());
-        return progress != null && isFit(progress) && !detector.isSick(progress.node)
-                ? progress.node
-                : null;
+        if (progress != null && isFit(progress) && !detector.isSick(progress.node)) {
+            return progress.node;
+        }
+        NodeId standIn = detector.isPreferred(context.self()) ? null : oldestLevel(false, false);
+        return standIn != null && detector.isPreferred(standIn) ? standIn : null;
     }
 
     /// Looks for a successor again, after nodes or their progress have changed.
@@ -201,7 +204,7 @@ public final class Failback {
         for (Progress progress : replication.all()) {
             Incarnation incarnation = detector.incarnationOf(progress.node);
             if (incarnation != null
-                    && (oldest == null || incarnation.compareTo(oldest) < 0)
+                    && (oldest == null || detector.comesBefore(incarnation, oldest))
                     && isFit(progress)
                     && (mayBeSick || !detector.isSick(progress.node))) {
                 oldest = incarnation;

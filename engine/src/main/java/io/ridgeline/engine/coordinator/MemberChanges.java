@@ -6,6 +6,7 @@ import io.ridgeline.engine.log.Configuration;
 import io.ridgeline.engine.log.Member;
 import io.ridgeline.engine.log.ReplicaLog;
 import io.ridgeline.engine.log.ReplicaSet;
+import io.ridgeline.engine.log.Suspension;
 import io.ridgeline.engine.settings.AdaptationPolicy;
 import io.ridgeline.engine.state.PartitionStatus.Degradation;
 import io.ridgeline.spi.NodeId;
@@ -129,6 +130,18 @@ public final class MemberChanges {
         return null;
     }
 
+    /// Forgets the nodes that a recovery without loss has left out, now that the partition is
+    /// whole.
+    private Configuration withoutFormerMembers(Configuration configuration) {
+        Configuration next = configuration.closingRecovery();
+        for (Suspension each : configuration.suspensions()) {
+            if (!replicas.isPlacedOn(each.node()) && configuration.storageId(each.node()) == null) {
+                next = next.resuming(each.node());
+            }
+        }
+        return next;
+    }
+
     private void change(Configuration latest, @Nullable NodeId leaving, @Nullable Member joining) {
         Configuration next = latest;
         List<Member> members = new ArrayList<>(latest.members());
@@ -141,6 +154,9 @@ public final class MemberChanges {
             next = next.resuming(joining.node());
         }
         int count = members.size();
+        if (members.stream().map(Member::node).toList().containsAll(replicas.placement().nodes())) {
+            next = withoutFormerMembers(next);
+        }
         next =
                 next.withMembers(
                         members,
@@ -148,7 +164,8 @@ public final class MemberChanges {
                                 ? latest.quorum()
                                 : context.settings().quorumOf(count));
         // A change that cannot be confirmed would block all writes after it.
-        if (AdaptationPolicy.margin(next.quorum(), next.counted(contact::inContact).size()) >= 0) {
+        if (AdaptationPolicy.margin(next.quorum(), next.counted(contact::inContact).size()) >= 0
+                && latest.counted(contact::inContact).size() >= latest.neededToConfirm(next)) {
             changes.propose(
                     next,
                     new EngineEvent.MembersChanged(

@@ -24,16 +24,18 @@ import org.jspecify.annotations.Nullable;
 /// log, the events that readers do not see, the replicas out of service, and the forks.
 ///
 /// Layout: u8 log version; varint number of members, each a string and 16 bytes of storage id;
-/// varint W, varint T, varint log version; varint number of slot ranges, 0; varint number of
-/// parents, 0. From log version 2 on: varint number of skipped events, each a varint sequence, a
-/// string partition key, a string stream, a varint version, 16 bytes of id and a string reason;
-/// varint number of suspensions, each a string node, 16 bytes of storage id and a flag; varint
-/// number of forks, each two varint histories, a zigzag sequence, a u64 time and a string reason.
-/// Only in a restored partition: 16 bytes of restore id, a zigzag sequence, varint number of
-/// ancestors, each 16 bytes of cluster id, a varint history and a zigzag sequence; a flag.
+/// varint W, varint T, varint log version; varint number of slot ranges, 0; a flag for a
+/// [LosslessRecovery]. From log version 2 on: varint number of skipped events, each a varint
+/// sequence, a string partition key, a string stream, a varint version, 16 bytes of id and a string
+/// reason; varint number of suspensions, each a string node, 16 bytes of storage id and a flag;
+/// varint number of forks, each two varint histories, a zigzag sequence, a u64 time and a string
+/// reason. Only in a restored partition: 16 bytes of restore id, a zigzag sequence, varint number
+/// of ancestors, each 16 bytes of cluster id, a varint history and a zigzag sequence; a flag.
 ///
-/// From log version 5 on, a flag and, if it is set, an [EndEntry] follow the number of parents.
-/// From log version 6 on, the payload ends with a u64 time, which is not part of this record.
+/// From log version 9 on, the first flag may be set. A varint number, a varint epoch, a zigzag
+/// sequence and a flag then follow it. From log version 5 on, a flag and, if it is set, an
+/// [EndEntry] come next. From log version 6 on, the payload ends with a u64 time, which is not part
+/// of this record.
 ///
 /// The log version is there twice, because the first release refuses other numbers than 1 in the
 /// first place only. If it read a newer configuration, its next one would lack what it does not
@@ -45,6 +47,7 @@ import org.jspecify.annotations.Nullable;
 /// @param forks all last-resort recoveries, oldest first
 /// @param origin null unless the partition was restored from a backup
 /// @param endEntry null unless the partition has ended
+/// @param recovery the last recovery without loss; null if there was none
 public record Configuration(
         List<Member> members,
         Quorum quorum,
@@ -53,7 +56,8 @@ public record Configuration(
         List<Suspension> suspensions,
         List<Fork> forks,
         @Nullable Origin origin,
-        @Nullable EndEntry endEntry) {
+        @Nullable EndEntry endEntry,
+        @Nullable LosslessRecovery recovery) {
     private static final int SKIPPED_BYTES_MIN = 21;
     private static final int SUSPENSION_BYTES_MIN = 19;
     private static final int FORK_BYTES_MIN = 12;
@@ -71,7 +75,16 @@ public record Configuration(
 
     /// Creates the first configuration of a log.
     public Configuration(List<Member> members, Quorum quorum, int logVersion) {
-        this(members, quorum, logVersion, SkippedEvents.NONE, List.of(), List.of(), null, null);
+        this(
+                members,
+                quorum,
+                logVersion,
+                SkippedEvents.NONE,
+                List.of(),
+                List.of(),
+                null,
+                null,
+                null);
     }
 
     /// {@return the storage id under which a node counts; null if it is no member}
@@ -100,6 +113,50 @@ public record Configuration(
         return members.stream()
                 .filter(member -> tally.of(member.node(), member.storageId()) >= 0)
                 .toList();
+    }
+
+    /// {@return the number of members that every confirmed entry is on, as long as this is the last
+    /// configuration that the others know; 0 if no such number is promised} (F6)
+    ///
+    /// It takes quorums of three. Smaller ones must be able to replace a dead member without it.
+    int copiesPromised() {
+        int copies = Math.min(quorum.write(), quorum.takeover());
+        return copies >= 3 && copies < quorum.replicas() ? copies : 0;
+    }
+
+    /// {@return the number of these members that must have the next configuration, and the entries
+    /// after it until it is confirmed}
+    ///
+    /// They are part of every takeover quorum (C10). More are needed if the next write quorum could
+    /// do without the members that survive the loss of a zone (F6).
+    public int neededToConfirm(Configuration next) {
+        int inEveryTakeover = quorum.replicas() - quorum.takeover() + 1;
+        boolean isSameQuorum =
+                quorum.equals(next.quorum)
+                        && members.stream().allMatch(each -> next.storageId(each.node()) != null);
+        return isSameQuorum ? inEveryTakeover : Math.max(inEveryTakeover, copiesPromised());
+    }
+
+    /// {@return whether this configuration is in force alone from the moment that it is appended
+    /// after another one} (F2, F5)
+    boolean supersedes(Configuration before) {
+        return !forks.equals(before.forks) || recoveryEpoch() != before.recoveryEpoch();
+    }
+
+    private long recoveryEpoch() {
+        return recovery == null ? 0 : recovery.epoch();
+    }
+
+    /// {@return the same configuration, in which a recovery without loss is not open any more}
+    public Configuration closingRecovery() {
+        return recovery == null
+                ? this
+                : withRecovery(
+                        new LosslessRecovery(
+                                recovery.number(),
+                                recovery.epoch(),
+                                recovery.lastSharedSequence(),
+                                false));
     }
 
     /// {@return the same configuration with another storage id for a node}
@@ -139,7 +196,15 @@ public record Configuration(
         List<Suspension> more = new ArrayList<>(revoked.suspensions);
         more.add(suspension);
         return new Configuration(
-                revoked.members, quorum, logVersion, skipped, more, forks, origin, endEntry);
+                revoked.members,
+                quorum,
+                logVersion,
+                skipped,
+                more,
+                forks,
+                origin,
+                endEntry,
+                recovery);
     }
 
     /// {@return the same configuration without the suspension of a node}
@@ -147,7 +212,7 @@ public record Configuration(
         List<Suspension> others =
                 suspensions.stream().filter(each -> !each.node().equals(node)).toList();
         return new Configuration(
-                members, quorum, logVersion, skipped, others, forks, origin, endEntry);
+                members, quorum, logVersion, skipped, others, forks, origin, endEntry, recovery);
     }
 
     /// {@return the first configuration of a new history, which has a single member}
@@ -160,7 +225,9 @@ public record Configuration(
                         List.of(),
                         forks,
                         origin,
-                        endEntry)
+                        endEntry,
+                        recovery)
+                .closingRecovery()
                 .withFork(fork);
     }
 
@@ -176,13 +243,22 @@ public record Configuration(
                 suspensions,
                 more,
                 origin,
-                endEntry);
+                endEntry,
+                recovery);
     }
 
     /// {@return the same configuration with other members}
     public Configuration withMembers(List<Member> others, Quorum otherQuorum) {
         return new Configuration(
-                others, otherQuorum, logVersion, skipped, suspensions, forks, origin, endEntry);
+                others,
+                otherQuorum,
+                logVersion,
+                skipped,
+                suspensions,
+                forks,
+                origin,
+                endEntry,
+                recovery);
     }
 
     /// {@return the same members with another quorum}
@@ -193,13 +269,21 @@ public record Configuration(
     /// {@return the same members with another log version}
     public Configuration withLogVersion(int other) {
         return new Configuration(
-                members, quorum, other, skipped, suspensions, forks, origin, endEntry);
+                members, quorum, other, skipped, suspensions, forks, origin, endEntry, recovery);
     }
 
     /// {@return the same members with the origin and the skipped events of a backup}
     public Configuration restoring(Origin other, SkippedEvents otherSkipped) {
         return new Configuration(
-                members, quorum, logVersion, otherSkipped, suspensions, forks, other, endEntry);
+                members,
+                quorum,
+                logVersion,
+                otherSkipped,
+                suspensions,
+                forks,
+                other,
+                endEntry,
+                recovery);
     }
 
     /// {@return the same members with another skipped event}
@@ -212,13 +296,20 @@ public record Configuration(
                 suspensions,
                 forks,
                 origin,
-                endEntry);
+                endEntry,
+                recovery);
     }
 
     /// {@return the same configuration as an end entry}
     public Configuration withEndEntry(EndEntry by) {
         return new Configuration(
-                members, quorum, logVersion, skipped, suspensions, forks, origin, by);
+                members, quorum, logVersion, skipped, suspensions, forks, origin, by, recovery);
+    }
+
+    /// {@return the same configuration as that of a recovery without loss}
+    public Configuration withRecovery(LosslessRecovery other) {
+        return new Configuration(
+                members, quorum, logVersion, skipped, suspensions, forks, origin, endEntry, other);
     }
 
     /// {@return the payload}
@@ -234,7 +325,13 @@ public record Configuration(
         out.varint(quorum.takeover());
         out.varint(logVersion);
         out.varint(0);
-        out.varint(0);
+        out.u8(recovery == null ? 0 : 1);
+        if (recovery != null) {
+            out.varint(recovery.number());
+            out.varint(recovery.epoch());
+            out.zigzag(recovery.lastSharedSequence());
+            out.u8(recovery.isOpen() ? 1 : 0);
+        }
         if (logVersion >= Protocol.SPLITS) {
             out.u8(endEntry == null ? 0 : 1);
             if (endEntry != null) {
@@ -325,7 +422,10 @@ public record Configuration(
             return new Configuration(members, quorum, logVersion);
         }
         in.small();
-        in.small();
+        LosslessRecovery recovery =
+                in.flag()
+                        ? new LosslessRecovery(in.small(), in.size(), in.zigzag(), in.flag())
+                        : null;
         EndEntry endEntry = logVersion >= Protocol.SPLITS && in.flag() ? EndEntry.decode(in) : null;
         return new Configuration(
                 members,
@@ -335,7 +435,8 @@ public record Configuration(
                 suspensions(in),
                 forks(in),
                 origin(in),
-                endEntry);
+                endEntry,
+                recovery);
     }
 
     private static SkippedEvents skipped(ByteReader in) {

@@ -1,5 +1,6 @@
 package io.ridgeline.engine.log;
 
+import io.ridgeline.engine.Protocol;
 import io.ridgeline.engine.state.Fork;
 import io.ridgeline.engine.state.Origin;
 import io.ridgeline.engine.state.SkippedEvents;
@@ -21,9 +22,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// N, W and T are the numbers of members, of members that confirm a write, and of members that
 /// allow a takeover. An entry is confirmed once W members of every configuration in force hold it.
-/// If the entry comes after a configuration's successor, N − T + 1 members suffice, since a
-/// takeover still needs T of them. Takeovers need the promises of T members of each configuration,
-/// rounds the answers of W members of each.
+/// If the entry comes after a configuration's successor, [fewer][Configuration#neededToConfirm] may
+/// suffice, since a takeover still needs T of them. Takeovers need the promises of T members of
+/// each configuration, rounds the answers of W members of each.
 public final class Memberships {
     private final List<Placed> placed = new ArrayList<>();
     private SortedSet<NodeId> nodes = Collections.emptySortedSet();
@@ -47,7 +48,7 @@ public final class Memberships {
         boolean isFork =
                 before != null
                         && last != null
-                        && !last.configuration().forks().equals(before.configuration().forks());
+                        && last.configuration().supersedes(before.configuration());
         // A fork may follow an unconfirmed configuration (H22).
         proven = before == null || isFork ? 0 : before.index();
         repeated =
@@ -156,13 +157,18 @@ public final class Memberships {
         nodes = Collections.unmodifiableSortedSet(all);
     }
 
-    /// {@return the storage ids of all members of the configurations in force}
-    public List<UUID> storageIds() {
+    /// {@return the members of all configurations in force} A node can be there with two storage
+    /// ids.
+    public List<Member> members() {
         return placed.stream()
                 .flatMap(each -> each.configuration().members().stream())
-                .map(Member::storageId)
                 .distinct()
                 .toList();
+    }
+
+    /// {@return the storage ids of all members of the configurations in force}
+    public List<UUID> storageIds() {
+        return members().stream().map(Member::storageId).distinct().toList();
     }
 
     /// {@return whether a configuration in force names a node with a storage id}
@@ -204,9 +210,7 @@ public final class Memberships {
             boolean replaced = i + 1 < placed.size() && placed.get(i + 1).index() <= index;
             int needed =
                     replaced
-                            ? configuration.quorum().replicas()
-                                    - configuration.quorum().takeover()
-                                    + 1
+                            ? configuration.neededToConfirm(placed.get(i + 1).configuration())
                             : configuration.quorum().write();
             if (reached(configuration, needed, durable) < index) {
                 return false;
@@ -235,6 +239,20 @@ public final class Memberships {
         for (Placed each : placed) {
             if (reached(each.configuration(), each.configuration().quorum().takeover(), present)
                     < 0) {
+                return false;
+            }
+        }
+        return !placed.isEmpty();
+    }
+
+    /// {@return whether the counted members have every confirmed entry between them, and are part
+    /// of every quorum} (F5)
+    public boolean holdsAllConfirmed(Tally present) {
+        for (Placed each : placed) {
+            Configuration configuration = each.configuration();
+            int missing = configuration.members().size() - configuration.counted(present).size();
+            if (configuration.logVersion() < Protocol.LOSSLESS_RECOVERY
+                    || missing >= configuration.copiesPromised()) {
                 return false;
             }
         }

@@ -12,6 +12,7 @@ import io.ridgeline.engine.message.Sync.PartitionSyncResponse;
 import io.ridgeline.engine.message.Takeover.PollAnswer;
 import io.ridgeline.engine.message.Takeover.PollHandover;
 import io.ridgeline.engine.message.Takeover.PollRequest;
+import io.ridgeline.engine.message.Takeover.RecoveryNotice;
 import io.ridgeline.engine.message.Takeover.TakeoverPromise;
 import io.ridgeline.engine.message.Takeover.TakeoverRefusal;
 import io.ridgeline.engine.message.Takeover.TakeoverRequest;
@@ -58,6 +59,7 @@ final class PartitionMessageCodec {
     private static final int REMOVAL_CONSENT = 19;
     private static final int HORIZON_REQUEST = 20;
     private static final int HORIZON_GRANT = 21;
+    private static final int RECOVERY_NOTICE = 22;
 
     private PartitionMessageCodec() {}
 
@@ -202,6 +204,11 @@ final class PartitionMessageCodec {
                 out.varint(round);
                 yield HORIZON_GRANT;
             }
+            case RecoveryNotice(_, int number, long epoch) -> {
+                out.varint(number);
+                out.varint(epoch);
+                yield RECOVERY_NOTICE;
+            }
             case RemovalRequest _ -> REMOVAL_REQUEST;
             case RemovalConsent(_, UUID removed) -> {
                 out.uuid(removed);
@@ -215,7 +222,7 @@ final class PartitionMessageCodec {
         if (type >= NodeMessageCodec.FIRST_TYPE) {
             return NodeMessageCodec.decode(type, in);
         }
-        if (type < WRITE || type > HORIZON_GRANT) {
+        if (type < WRITE || type > RECOVERY_NOTICE) {
             return null;
         }
         Header header = header(in);
@@ -264,6 +271,7 @@ final class PartitionMessageCodec {
             case REMOVAL_CONSENT -> new RemovalConsent(header, in.uuid());
             case HORIZON_REQUEST -> new HorizonRequest(header, in.size(), in.u64());
             case HORIZON_GRANT -> new HorizonGrant(header, in.size());
+            case RECOVERY_NOTICE -> new RecoveryNotice(header, in.small(), in.size());
             default -> throw new MalformedDataException("no decoder for message type " + type);
         };
     }

@@ -53,4 +53,10 @@ public sealed interface Takeover extends PartitionMessage {
 
     /// Poll now: your log is better than the sender's.
     record PollHandover(Header header) implements Takeover {}
+
+    /// The sender's log has a confirmed recovery without loss, which has left the receiver out.
+    ///
+    /// @param number the number of that recovery
+    /// @param recoveryEpoch its epoch
+    record RecoveryNotice(Header header, int number, long recoveryEpoch) implements Takeover {}
 }

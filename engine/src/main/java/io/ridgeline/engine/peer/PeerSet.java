@@ -45,6 +45,7 @@ public final class PeerSet implements FailureDetector {
     private long diskStalledNanos;
     private boolean isCopying;
     private Set<NodeId> sick = Set.of();
+    private Set<NodeId> preferred = Set.of();
     private Set<NodeId> full = Set.of();
 
     /// @param replicas a live view of the replicas of the shard
@@ -216,6 +217,14 @@ public final class PeerSet implements FailureDetector {
         listener.onContactChanged();
     }
 
+    /// Replaces the nodes of the zone that should coordinate.
+    public void setPreferred(Set<NodeId> nodes) {
+        if (!preferred.equals(nodes)) {
+            preferred = Set.copyOf(nodes);
+            listener.onContactChanged();
+        }
+    }
+
     /// Replaces the peers whose disk has no space for new events.
     public void setFull(Set<NodeId> nodes) {
         full = Set.copyOf(nodes);
@@ -346,6 +355,11 @@ public final class PeerSet implements FailureDetector {
     @Override
     public boolean isSick(NodeId node) {
         return sick.contains(node);
+    }
+
+    @Override
+    public boolean isPreferred(NodeId node) {
+        return preferred.contains(node);
     }
 
     @Override

@@ -54,6 +54,9 @@ public final class Candidate extends RoleState {
     /// Null unless too many members are copies for a quorum.
     private final @Nullable CopyTakeover copies;
 
+    /// Null unless an operator recovers the partition without loss.
+    private final @Nullable SurvivorTakeover survivors;
+
     private final Map<NodeId, TakeoverPromise> granted = new TreeMap<>();
     private final Set<NodeId> refusing = new TreeSet<>();
     private boolean requested;
@@ -67,9 +70,11 @@ public final class Candidate extends RoleState {
             Reason reason,
             int failedBefore,
             long epoch,
-            @Nullable CopyTakeover copies) {
+            @Nullable CopyTakeover copies,
+            @Nullable SurvivorTakeover survivors) {
         super(replica);
         this.copies = copies;
+        this.survivors = survivors;
         this.reason = reason;
         this.failedBefore = failedBefore;
         this.epoch = epoch;
@@ -90,16 +95,32 @@ public final class Candidate extends RoleState {
             Reason reason,
             int failedBefore,
             @Nullable CopyTakeover copies) {
+        start(replica, reason, failedBefore, copies, null);
+    }
+
+    static void start(PartitionReplica replica, SurvivorTakeover survivors) {
+        start(replica, Reason.TAKEOVER, 0, null, survivors);
+    }
+
+    private static void start(
+            PartitionReplica replica,
+            Reason reason,
+            int failedBefore,
+            @Nullable CopyTakeover copies,
+            @Nullable SurvivorTakeover survivors) {
         Promises promises = replica.log.promises();
         if (copies != null && !promises.awaitsCopyTakeover()) {
             promises.enterHistoryOfCopies(replica.leadership.heardEpoch());
         }
         ReplicaHost host = replica.host;
         long heard = Math.max(replica.leadership.heardEpoch(), promises.epoch());
-        long epoch = heard + 1;
+        long epoch =
+                survivors == null
+                        ? heard + 1
+                        : survivors.epochAbove(heard, host.self(), host.random());
         promises.promise(epoch, host.settings().self());
         host.record(new EngineEvent.TakeoverStarted(host.partition(), epoch, reason.name()));
-        replica.become(new Candidate(replica, reason, failedBefore, epoch, copies));
+        replica.become(new Candidate(replica, reason, failedBefore, epoch, copies, survivors));
     }
 
     @Override
@@ -224,7 +245,7 @@ public final class Candidate extends RoleState {
             advanceFirst();
             return;
         }
-        if (!log.memberships().holdsTakeover(this::promised) || (needsAll && !allPromised())) {
+        if (!hasEnoughPromises() || (needsAll && !allPromised())) {
             return;
         }
         if (copies != null && !copies.haveAllPromised(granted)) {
@@ -248,7 +269,13 @@ public final class Candidate extends RoleState {
             fail("the adopted log does not name this replica");
             return;
         }
-        coordinate(null);
+        boolean hasQuorum = log.memberships().holdsTakeover(this::promised);
+        coordinate(survivors == null || hasQuorum ? null : survivors.configuration(this::promised));
+    }
+
+    private boolean hasEnoughPromises() {
+        return log.memberships().holdsTakeover(this::promised)
+                || (survivors != null && log.memberships().holdsAllConfirmed(this::promised));
     }
 
     /// @param first a configuration to append before the start of the epoch

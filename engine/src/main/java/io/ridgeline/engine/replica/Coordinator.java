@@ -100,8 +100,8 @@ public final class Coordinator extends RoleState {
     private long countedConfiguration;
 
     /// @param reason the reason for the takeover
-    /// @param first the first configuration of an empty log, or that of a [CopyTakeover]; null
-    ///   otherwise
+    /// @param first the first configuration of an empty log, or that of a [CopyTakeover] or a
+    ///   [SurvivorTakeover]; null otherwise
     Coordinator(PartitionReplica replica, Reason reason, @Nullable Configuration first) {
         super(replica);
         this.epoch = promises.epoch();

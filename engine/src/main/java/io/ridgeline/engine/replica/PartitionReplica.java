@@ -1,5 +1,6 @@
 package io.ridgeline.engine.replica;
 
+import io.ridgeline.engine.ProtocolViolation;
 import io.ridgeline.engine.context.EngineEvent;
 import io.ridgeline.engine.context.FailureDetector;
 import io.ridgeline.engine.coordinator.FailbackDelay;
@@ -22,6 +23,7 @@ import io.ridgeline.engine.message.Takeover;
 import io.ridgeline.engine.message.Takeover.PollAnswer;
 import io.ridgeline.engine.message.Takeover.PollHandover;
 import io.ridgeline.engine.message.Takeover.PollRequest;
+import io.ridgeline.engine.message.Takeover.RecoveryNotice;
 import io.ridgeline.engine.message.Takeover.TakeoverPromise;
 import io.ridgeline.engine.message.Takeover.TakeoverRefusal;
 import io.ridgeline.engine.message.Takeover.TakeoverRequest;
@@ -68,6 +70,7 @@ public final class PartitionReplica {
     final DeposedWrites deposedWrites;
     final QuorumContact quorumContact;
     final FailbackDelay failbackDelay;
+    final RivalRecoveries rivals;
 
     final RequestForwarder forwarder;
     final WatermarkWaiters waiters;
@@ -94,6 +97,7 @@ public final class PartitionReplica {
         this.waitingReads = new WaitingReads(log, host);
         this.quorumContact = new QuorumContact(log, host, detector, node -> role().progress(node));
         this.recovery = new Recovery(this);
+        this.rivals = new RivalRecoveries(log, host);
         this.pageServer = new PageServer(log, host);
         this.failbackDelay = new FailbackDelay(host.timings().transferHoldNanos());
         this.forwarder = new RequestForwarder(this, waitingReads);
@@ -123,6 +127,18 @@ public final class PartitionReplica {
 
     /// A message of another replica of the partition.
     public void onMessage(Incarnation sender, PartitionMessage message) {
+        try {
+            handle(sender, message);
+        } catch (ProtocolViolation e) {
+            // The entries of a rival can arrive before its notice.
+            if (!e.isDivergence() || !rivals.onDivergence(sender.node())) {
+                throw e;
+            }
+            fenceForRival();
+        }
+    }
+
+    private void handle(Incarnation sender, PartitionMessage message) {
         int history = message.header().history();
         joinCopyTakeover(history, message.epoch());
         if (promises.isFarAbove(message.epoch())
@@ -203,6 +219,11 @@ public final class PartitionReplica {
                 yieldTo(refusal.epoch());
                 role.onTakeoverRefusal(sender, refusal);
             }
+            case RecoveryNotice notice -> {
+                if (rivals.onNotice(sender.node(), notice)) {
+                    fenceForRival();
+                }
+            }
         }
     }
 
@@ -274,7 +295,7 @@ public final class PartitionReplica {
     }
 
     /// Becomes a new follower, so that nothing of the last role is acknowledged.
-    private void stepDown(long byEpoch) {
+    void stepDown(long byEpoch) {
         if (role.role() == Role.FOLLOWING) {
             become(new Follower(this));
         } else {
@@ -301,6 +322,13 @@ public final class PartitionReplica {
             stop(new Fenced(this), Cause.PARTITION_STOPPED);
             recovery.onHalted("the partition was recovered on another node; repeat the dry run");
         }
+    }
+
+    /// Both halves of the partition were recovered (F7).
+    private void fenceForRival() {
+        host.record(new EngineEvent.RivalFound(host.partition()));
+        stop(new Fenced(this), Cause.PARTITION_STOPPED);
+        recovery.onHalted("the partition was recovered on both sides; repeat the dry run");
     }
 
     private void onOtherHistory(Incarnation sender, PartitionMessage message, int history) {
@@ -545,6 +573,7 @@ public final class PartitionReplica {
         if (waiters.publishIfMoved()) {
             role.onConfirmed();
             waiters.answer();
+            rivals.review();
         }
     }
 
@@ -569,6 +598,7 @@ public final class PartitionReplica {
         log.repair().onTimer(nowNanos);
         role.onTimer(nowNanos);
         recovery.onTimer(nowNanos);
+        rivals.onTimer(nowNanos);
     }
 
     /// A reader could not read confirmed entries.
@@ -596,6 +626,7 @@ public final class PartitionReplica {
                 new EngineEvent.RoleChanged(
                         host.partition(), promises.epoch(), next.role(), coordinator()));
         next.begin();
+        rivals.review();
         host.touch();
     }
 

@@ -1,13 +1,16 @@
 package io.ridgeline.engine.replica;
 
 import io.ridgeline.engine.command.AdminCommand;
+import io.ridgeline.engine.command.AdminCommand.RecoveryCommand;
 import io.ridgeline.engine.command.CommandResult;
 import io.ridgeline.engine.command.CommandResult.Refused;
 import io.ridgeline.engine.command.CommandResult.Refused.Kind;
 import io.ridgeline.engine.context.EngineEvent;
+import io.ridgeline.engine.log.LosslessRecovery;
 import io.ridgeline.engine.log.Member;
 import io.ridgeline.engine.log.Promises;
 import io.ridgeline.engine.log.ReplicaLog;
+import io.ridgeline.engine.message.NodeMessage.Phase;
 import io.ridgeline.engine.message.Takeover.PollAnswer;
 import io.ridgeline.engine.message.Takeover.PollRequest;
 import io.ridgeline.engine.request.AppendResult.Indeterminate.Cause;
@@ -25,12 +28,15 @@ import java.util.UUID;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// A last-resort recovery: continues a partition that has lost its quorum with this replica alone.
+/// Continues a partition that has lost its quorum. First, a poll shows that too few voters are left
+/// for a takeover (F1).
 ///
-/// 1. A poll shows that too few voters are left for a takeover (F1).
-/// 2. The replica stops, and appends a configuration with itself as the only member, and the
+/// A recovery without loss is then a [SurvivorTakeover]. A last-resort recovery continues with this
+/// replica alone:
+///
+/// 1. The replica stops, and appends a configuration with itself as the only member, and the
 ///    [Fork]. This single entry decides the recovery, so a crash cannot leave it half done.
-/// 3. Once the entry is durable, the replica starts again in the new history, and takes over (F2).
+/// 2. Once the entry is durable, the replica starts again in the new history, and takes over (F2).
 public final class Recovery {
     /// Keeps the new epochs above those that the lost replicas may have reached.
     private static final long EPOCH_STEP = 100_000;
@@ -40,7 +46,7 @@ public final class Recovery {
     private final Promises promises;
     private final ReplicaHost host;
     private final Map<NodeId, UUID> answered = new TreeMap<>();
-    private AdminCommand.@Nullable Recover command;
+    private @Nullable RecoveryCommand command;
     private Supplier<@Nullable Refused> recheck = () -> null;
     private long nonce;
     private long decideAt;
@@ -48,6 +54,9 @@ public final class Recovery {
 
     /// The fork once it is appended, until it is durable.
     private @Nullable Fork written;
+
+    /// The epoch of the survivors' takeover while it is under way; otherwise 0.
+    private long survivorsEpoch;
 
     Recovery(PartitionReplica replica) {
         this.replica = replica;
@@ -65,7 +74,7 @@ public final class Recovery {
     ///
     /// @param check tells why this replica cannot continue the partition after the poll; null if it
     ///   can
-    public void start(AdminCommand.Recover recover, Supplier<@Nullable Refused> check) {
+    public void start(RecoveryCommand recover, Supplier<@Nullable Refused> check) {
         command = recover;
         recheck = check;
         nonce = host.random().nextLong();
@@ -83,12 +92,13 @@ public final class Recovery {
     }
 
     void onTimer(long nowNanos) {
-        AdminCommand.Recover recover = command;
+        RecoveryCommand recover = command;
         if (recover == null || written != null) {
             return;
         }
-        if (log.memberships().holdsTakeover((node, id) -> id.equals(answered.get(node)) ? 0 : -1)
-                && !replica.isFenced()) {
+        if (survivorsEpoch > 0) {
+            awaitTakeover();
+        } else if (log.memberships().holdsTakeover(this::hasAnswered) && !replica.isFenced()) {
             answer(
                     new CommandResult.Refused(
                             Kind.WRONG_STATE,
@@ -104,6 +114,10 @@ public final class Recovery {
         }
     }
 
+    private long hasAnswered(NodeId node, UUID storageId) {
+        return storageId.equals(answered.get(node)) ? 0 : -1;
+    }
+
     private void poll() {
         pollAt = host.now() + host.timings().heartbeatNanos();
         for (NodeId member : log.replicas().nodes()) {
@@ -113,18 +127,51 @@ public final class Recovery {
         }
     }
 
-    private void decide(AdminCommand.Recover recover) {
+    private void decide(RecoveryCommand recover) {
         Refused refusal = recheck.get();
         if (refusal != null) {
             answer(refusal);
             return;
         }
+        switch (recover) {
+            case AdminCommand.RecoverWithoutLoss _ -> takeOverWithSurvivors(recover.dryRun());
+            case AdminCommand.Recover alone -> fork(alone);
+        }
+    }
 
+    private void takeOverWithSurvivors(boolean dryRun) {
+        if (!log.replicas().isVoter() || !log.memberships().holdsAllConfirmed(this::hasAnswered)) {
+            answer(
+                    new Refused(
+                            Kind.WRONG_STATE,
+                            "the replicas on %s may lack acknowledged writes"
+                                    .formatted(answered.keySet())));
+        } else if (dryRun) {
+            answer(new CommandResult.Done());
+        } else {
+            replica.stepDown(promises.epoch());
+            Candidate.start(replica, new SurvivorTakeover(log, answered.keySet()));
+            survivorsEpoch = promises.epoch();
+            awaitTakeover();
+        }
+    }
+
+    private void awaitTakeover() {
+        if (log.watermark().epoch() >= survivorsEpoch) {
+            answer(new CommandResult.Done());
+        } else if (promises.epoch() != survivorsEpoch || replica.role().phase() == Phase.NONE) {
+            answer(new CommandResult.Unknown("the takeover has failed"));
+        } else {
+            host.wakeBy(host.now() + host.timings().heartbeatNanos());
+        }
+    }
+
+    private void fork(AdminCommand.Recover recover) {
         Fork fork =
                 new Fork(
                         promises.history(),
                         nextHistory(recover.timeMillis()),
-                        log.confirmedSequence(),
+                        lastSharedSequence(),
                         recover.timeMillis(),
                         recover.reason());
         ByteBuffer payload =
@@ -152,6 +199,13 @@ public final class Recovery {
         }
     }
 
+    /// The other half may have been recovered, too, and its readers have then seen other events
+    /// (F7).
+    private long lastSharedSequence() {
+        LosslessRecovery parted = replica.rivals.contested();
+        return parted == null ? log.confirmedSequence() : parted.lastSharedSequence();
+    }
+
     private int nextHistory(long timeMillis) {
         int rank = log.memberships().nodes().headSet(host.self()).size();
         return Fork.nextHistory(replica.highestHistory(), timeMillis, rank);
@@ -166,6 +220,7 @@ public final class Recovery {
         log.onSynced(whole);
         if (!log.awaitsSync()) {
             promises.enterHistoryOf(fork);
+            replica.rivals.onChosen();
             host.record(new EngineEvent.Recovered(host.partition(), fork));
             answer(new CommandResult.Done());
             replica.become(new Follower(replica));
@@ -175,15 +230,16 @@ public final class Recovery {
     /// The replica stops for another reason.
     void onHalted(String reason) {
         answer(
-                written != null
+                written != null || survivorsEpoch > 0
                         ? new CommandResult.Unknown(reason)
                         : new CommandResult.Refused(Kind.WRONG_STATE, reason));
     }
 
     private void answer(CommandResult result) {
-        AdminCommand.Recover recover = command;
+        RecoveryCommand recover = command;
         command = null;
         written = null;
+        survivorsEpoch = 0;
         if (recover != null) {
             recover.reply().accept(result);
         }

@@ -2,6 +2,7 @@ package io.ridgeline.engine.replica;
 
 import io.ridgeline.engine.coordinator.Progress;
 import io.ridgeline.engine.log.Configuration;
+import io.ridgeline.engine.log.LosslessRecovery;
 import io.ridgeline.engine.log.Member;
 import io.ridgeline.engine.log.Promises;
 import io.ridgeline.engine.log.ReplicaLog;
@@ -47,6 +48,7 @@ public final class StatusReporter {
                 replica.role().role(),
                 log.isReadable()
                         && log.replicas().isInService()
+                        && !replica.isFenced()
                         && replica.highestHistory() == history,
                 log.memberships().skipped(),
                 log.memberships().forks(),
@@ -76,6 +78,7 @@ public final class StatusReporter {
                 statuses.put(member.node(), status(member.node(), true, member.storageId()));
             }
         }
+        LosslessRecovery contested = replica.rivals.contested();
         return new PartitionStatus(
                 host.partition(),
                 role.role(),
@@ -97,6 +100,7 @@ public final class StatusReporter {
                 role.stopReason(),
                 log.memberships().forks(),
                 replica.isFenced(),
+                contested == null ? null : contested.lastSharedSequence(),
                 log.ancestry().isEmptyChild() && !host.hasBegun(host.partition()),
                 log.confirmedEnd());
     }

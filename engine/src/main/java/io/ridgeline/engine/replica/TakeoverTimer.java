@@ -121,8 +121,8 @@ final class TakeoverTimer {
         return context.random().nextLong(Math.max(1, nanos));
     }
 
-    /// The number of live members that come first: the well ones before the sick ones (U8), and
-    /// then the older ones (R-CO-2).
+    /// The number of live members that come first: the well ones before the sick ones (U8), then
+    /// those of the preferred zone (M20), and then the older ones (R-CO-2).
     private int rank() {
         Incarnation self = context.settings().self();
         boolean isSick = detector.isSick(self.node());
@@ -133,7 +133,7 @@ final class TakeoverTimer {
                     && !member.equals(self.node())
                     && detector.isAlive(member)
                     && (detector.isSick(member) == isSick
-                            ? incarnation.compareTo(self) < 0
+                            ? detector.comesBefore(incarnation, self)
                             : isSick)) {
                 rank++;
             }

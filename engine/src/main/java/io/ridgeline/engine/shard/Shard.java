@@ -347,6 +347,13 @@ public final class Shard {
         peers.setSick(nodes);
     }
 
+    /// These nodes are in the zone of the applications. They take over before the others, and get
+    /// partitions back from them (M20). May be called before [#start].
+    public void onPreferredNodes(Set<NodeId> nodes, long nowNanos) {
+        scheduler.setNow(nowNanos);
+        peers.setPreferred(nodes);
+    }
+
     /// This node will stop in a few seconds. It hands its partitions over gradually (U12).
     public void onStopPlanned(long nowNanos) {
         scheduler.setNow(nowNanos);

@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 /// @param stopReason empty unless the role is [Role#STOPPED]
 /// @param forks the last-resort recoveries, oldest first
 /// @param fenced whether the replica has stopped because the partition was recovered without it
+/// @param contestedAfter if a recovery without loss has left nodes out that have not returned, the
+///   last sequence that is certainly the same on them; otherwise null
 /// @param planned whether it is the child of a split or merge whose parents still take its writes
 /// @param end null unless the end of the partition is confirmed
 public record PartitionStatus(
@@ -44,6 +46,7 @@ public record PartitionStatus(
         String stopReason,
         List<Fork> forks,
         boolean fenced,
+        @Nullable Long contestedAfter,
         boolean planned,
         @Nullable PartitionEnd end) {
 

@@ -26,6 +26,7 @@ import io.ridgeline.engine.message.Sync.PartitionSyncResponse;
 import io.ridgeline.engine.message.Takeover.PollAnswer;
 import io.ridgeline.engine.message.Takeover.PollHandover;
 import io.ridgeline.engine.message.Takeover.PollRequest;
+import io.ridgeline.engine.message.Takeover.RecoveryNotice;
 import io.ridgeline.engine.message.Takeover.TakeoverPromise;
 import io.ridgeline.engine.message.Takeover.TakeoverRefusal;
 import io.ridgeline.engine.message.Takeover.TakeoverRequest;
@@ -148,6 +149,7 @@ class CodecTest {
         all.put("takeover-promise", new TakeoverPromise(H, at(9, 2), at(8, 2), 0));
         all.put("takeover-refusal", new TakeoverRefusal(H, 299, false));
         all.put("turn-passed", new PollHandover(H));
+        all.put("recovery-notice", new RecoveryNotice(H, 2, 135_168));
         all.put("transfer-consent", new TransferConsent(H, true));
         all.put("round-request", new RoundRequest(H, 77));
         all.put("round-answer", new RoundAnswer(H, 77));

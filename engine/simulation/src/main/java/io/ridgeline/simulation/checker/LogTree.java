@@ -155,7 +155,7 @@ final class LogTree {
         if (entry.kind() == EntryKind.CONFIGURATION
                 && before != null
                 && configuration != null
-                && !configuration.isFork()) {
+                && !configuration.standsAlone()) {
             requireNoPendingChange(node, entry, before);
         }
         if (entry.kind() == EntryKind.CONFIGURATION && configuration != null) {
@@ -276,10 +276,10 @@ final class LogTree {
             return false;
         }
         @Nullable LogTreeConfiguration before = now.previous();
-        if (before == null || now.isFork() || isChosen(now)) {
+        if (before == null || now.standsAlone() || isChosen(now)) {
             return true;
         }
-        return before.countMembers(treeEntry.holders) >= before.replicas() - before.takeover() + 1;
+        return before.countMembers(treeEntry.holders) >= before.neededFor(now);
     }
 
     private boolean isChosen(LogTreeConfiguration configuration) {

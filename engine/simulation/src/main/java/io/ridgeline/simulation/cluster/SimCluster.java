@@ -80,6 +80,7 @@ public final class SimCluster {
     private SortedMap<PartitionId, List<NodeId>> placements;
 
     private Lineage lineage = Lineage.NONE;
+    private Set<NodeId> preferred = Set.of();
     private long layoutVersion;
     private boolean monitorsHosts;
     private final boolean collidingStarts;
@@ -262,6 +263,11 @@ public final class SimCluster {
         spreadLayout(randomDelays(delays));
     }
 
+    /// Names the nodes that should coordinate. The nodes learn of it with the next layout.
+    public void prefer(List<SimNode> zone) {
+        preferred = Set.copyOf(zone.stream().map(SimNode::id).toList());
+    }
+
     /// {@return delays of up to two seconds}
     public static ToLongFunction<SimNode> randomDelays(SeededRandom random) {
         return _ -> random.logUniform(1_000_000L, 2_000_000_000L);
@@ -307,7 +313,11 @@ public final class SimCluster {
         long version = layoutVersion;
         SortedMap<PartitionId, List<NodeId>> newest = placements;
         Lineage planned = lineage;
-        node.submit((shard, now) -> shard.onLayout(version, newest, planned, now));
+        Set<NodeId> zone = preferred;
+        node.submit((shard, now) -> {
+            shard.onPreferredNodes(zone, now);
+            shard.onLayout(version, newest, planned, now);
+        });
     }
 
     /// {@return an independent random generator for a component}
@@ -392,6 +402,7 @@ public final class SimCluster {
             return;
         }
         if (layoutVersion > 0) {
+            shard.onPreferredNodes(preferred, node.nowNanos());
             shard.onLayout(layoutVersion, placements, lineage, node.nowNanos());
         }
         node.startProcess(incarnation, shard);

@@ -17,6 +17,7 @@ public final class Scenarios {
         all.addAll(MessageScenarios.all());
         all.addAll(MembershipScenarios.all());
         all.addAll(RecoveryScenarios.all());
+        all.addAll(ZoneScenarios.all());
         all.addAll(RestoreScenarios.all());
         all.addAll(QueryScenarios.all());
         all.addAll(TransactionScenarios.all());
