@@ -183,6 +183,15 @@ tests:
           - exp_labels: {code: PREFIX_WITH_STAR, severity: warning}
             exp_annotations: {summary: "A group, rule or user probably covers no stream", runbook: "docs/operating/runbooks.md#ridgelineprefixwithstar"}
   - interval: 1m
+    input_series: [{series: 'ridgeline_health_findings{code="ZONE_AT_RISK"}', values: 0x4 1x9}]
+    alert_rule_test:
+      - {alertname: RidgelineZoneAtRisk, eval_time: 9m, exp_alerts: []}
+      - alertname: RidgelineZoneAtRisk
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {code: ZONE_AT_RISK, severity: warning}
+            exp_annotations: {summary: "The cluster is not safe against the loss of a zone", runbook: "docs/operating/runbooks.md#ridgelinezoneatrisk"}
+  - interval: 1m
     input_series: [{series: 'ridgeline_health_findings{code="GROUP_WITHOUT_OWNER"}', values: 0x4 1x9}]
     alert_rule_test:
       - {alertname: RidgelineGroupWithoutOwner, eval_time: 4m, exp_alerts: []}

@@ -224,6 +224,13 @@ groups:
         annotations:
           summary: A group, rule or user probably covers no stream
           runbook: docs/operating/runbooks.md#ridgelineprefixwithstar
+      - alert: RidgelineZoneAtRisk
+        expr: ridgeline_health_findings{code="ZONE_AT_RISK"} > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The cluster is not safe against the loss of a zone
+          runbook: docs/operating/runbooks.md#ridgelinezoneatrisk
       - alert: RidgelineGroupWithoutOwner
         expr: ridgeline_health_findings{code="GROUP_WITHOUT_OWNER"} > 0
         labels: {severity: warning}

@@ -18,6 +18,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// The nodes that should hold each partition. This is the desired state and a routing hint: only
@@ -27,7 +28,8 @@ import org.jspecify.annotations.Nullable;
 /// each a string name and a string zone; the names of the removed nodes; varint number of
 /// partitions, for each u32 partition, varint number of nodes, and each as varint index. In version
 /// 2, which is used from the first split or merge on, the [Lineage] follows. Then, unless it is its
-/// rank by name, follows a byte with the number of each node, removed ones included, by name.
+/// rank by name, follows a byte with the number of each node, removed ones included, by name. A
+/// string with the preferred zone may come last, and then the numbers are never left out.
 ///
 /// @param history the history of the system partition in which the layout was written
 /// @param version 0 for the placement of the founding, which is never stored
@@ -38,6 +40,7 @@ import org.jspecify.annotations.Nullable;
 ///   parent follow from its children (E8)
 /// @param lineage the splits and merges
 /// @param numbers the number of each node in its commit times, see [NodeNumbers]
+/// @param preferredZone the zone whose nodes should coordinate; empty for none
 public record ClusterLayout(
         int history,
         long version,
@@ -46,7 +49,8 @@ public record ClusterLayout(
         SortedSet<NodeId> removed,
         SortedMap<PartitionId, List<NodeId>> placements,
         Lineage lineage,
-        SortedMap<NodeId, Integer> numbers) {
+        SortedMap<NodeId, Integer> numbers,
+        String preferredZone) {
     /// The partition that stores the layouts. It belongs to bucket 0.
     public static final PartitionId SYSTEM = new PartitionId(Integer.MIN_VALUE);
 
@@ -72,7 +76,7 @@ public record ClusterLayout(
         facts.members().forEach(member -> zones.put(member.node(), member.zone()));
         SortedMap<PartitionId, List<NodeId>> placements = new TreeMap<>();
         record.placements().forEach((id, placement) -> placements.put(id, placement.replicas()));
-        int count = systemReplicas(facts.replicas(), zones.size());
+        int count = Math.min(zones.size(), Math.max(facts.replicas(), SYSTEM_REPLICAS));
         FoundingFacts system = new FoundingFacts(facts.cluster(), 1, 1, count, facts.members());
         placements.put(SYSTEM, ReplicaPlacement.of(system).getFirst());
         return new ClusterLayout(
@@ -83,13 +87,44 @@ public record ClusterLayout(
                 new TreeSet<>(),
                 placements,
                 Lineage.NONE,
-                new TreeMap<>());
+                new TreeMap<>(),
+                "");
     }
 
     /// {@return the number of replicas of the system partition} It is small, and needed to repair
-    /// the others, so it has more of them.
-    public static int systemReplicas(int replicas, int nodes) {
-        return Math.min(nodes, Math.max(replicas, SYSTEM_REPLICAS));
+    /// the others, so it has more of them, unless that puts too many into one zone.
+    public int systemReplicas() {
+        int most = Math.min(zones.size(), Math.max(replicas, SYSTEM_REPLICAS));
+        for (int count = most; count >= replicas; count--) {
+            if (ZoneRisk.ofSpread(count, zones.values()).isEmpty()) {
+                return count;
+            }
+        }
+        return most;
+    }
+
+    /// {@return whether a node is in the preferred zone}
+    public boolean isPreferred(NodeId node) {
+        return !preferredZone.isEmpty() && preferredZone.equals(zones.get(node));
+    }
+
+    /// {@return the nodes in the preferred zone}
+    public Set<NodeId> preferredNodes() {
+        return nodes().stream().filter(this::isPreferred).collect(Collectors.toSet());
+    }
+
+    /// {@return this layout with other zones of the same nodes}
+    public ClusterLayout withZones(SortedMap<NodeId, String> other, String preferred) {
+        return new ClusterLayout(
+                history,
+                version,
+                replicas,
+                other,
+                removed,
+                placements,
+                lineage,
+                numbers,
+                preferred);
     }
 
     /// {@return the nodes that may hold partitions, sorted}
@@ -114,7 +149,7 @@ public record ClusterLayout(
     /// {@return this layout with other placements}
     public ClusterLayout withPlacements(SortedMap<PartitionId, List<NodeId>> other) {
         return new ClusterLayout(
-                history, version, replicas, zones, removed, other, lineage, numbers);
+                history, version, replicas, zones, removed, other, lineage, numbers, preferredZone);
     }
 
     /// {@return this layout with further children}
@@ -123,7 +158,8 @@ public record ClusterLayout(
     public ClusterLayout withChildren(Lineage longer, Map<PartitionId, List<NodeId>> children) {
         SortedMap<PartitionId, List<NodeId>> more = new TreeMap<>(placements);
         more.putAll(children);
-        return new ClusterLayout(history, version, replicas, zones, removed, more, longer, numbers);
+        return new ClusterLayout(
+                history, version, replicas, zones, removed, more, longer, numbers, preferredZone);
     }
 
     /// {@return whether a partition has children, planned or not}
@@ -151,7 +187,8 @@ public record ClusterLayout(
                 removed,
                 placements,
                 lineage,
-                numbers);
+                numbers,
+                preferredZone);
     }
 
     /// {@return the layout as bytes}
@@ -177,8 +214,12 @@ public record ClusterLayout(
         if (!lineage.isEmpty()) {
             lineage.encode(out);
         }
-        if (!numbers.equals(NodeNumbers.complete(Map.of(), nodes(), removed))) {
+        if (!preferredZone.isEmpty()
+                || !numbers.equals(NodeNumbers.complete(Map.of(), nodes(), removed))) {
             numbers.values().forEach(out::u8);
+        }
+        if (!preferredZone.isEmpty()) {
+            out.string(preferredZone);
         }
         return out.finish();
     }
@@ -224,7 +265,16 @@ public record ClusterLayout(
         if (in.remaining() > 0) {
             numbers.replaceAll((_, _) -> in.u8() % Ordinals.NODES_MAX);
         }
+        String preferredZone = in.remaining() > 0 ? in.string() : "";
         return new ClusterLayout(
-                history, version, replicas, zones, removed, placements, lineage, numbers);
+                history,
+                version,
+                replicas,
+                zones,
+                removed,
+                placements,
+                lineage,
+                numbers,
+                preferredZone);
     }
 }

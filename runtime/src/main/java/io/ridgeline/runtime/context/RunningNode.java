@@ -1,5 +1,6 @@
 package io.ridgeline.runtime.context;
 
+import io.ridgeline.runtime.cluster.FoundingMember;
 import io.ridgeline.runtime.cluster.Peers;
 import io.ridgeline.runtime.shard.PartitionTable;
 import io.ridgeline.runtime.shard.ShardLoop;
@@ -15,10 +16,12 @@ import io.ridgeline.spi.topology.Topology;
 import io.ridgeline.spi.transport.Transport;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /// The state of a node from the end of its start until it stops. Thread-safe.
 ///
@@ -51,6 +54,15 @@ public record RunningNode(
         return topology.view().members().stream()
                 .filter(each -> !peers.isRemoved(each.node()) || isReachable(each.node()))
                 .toList();
+    }
+
+    /// {@return the zone of each of the [#members], as its label says; empty for one without}
+    public Map<NodeId, String> zones() {
+        return members().stream()
+                .collect(
+                        Collectors.toMap(
+                                Member::node,
+                                each -> each.labels().getOrDefault(FoundingMember.ZONE, "")));
     }
 
     /// {@return the members that this node is connected to, and itself}

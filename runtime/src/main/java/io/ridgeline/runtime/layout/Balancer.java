@@ -25,7 +25,7 @@ import java.util.function.Predicate;
 /// with few moves. Pure functions from one layout to the next.
 ///
 /// The system partition has almost no data or load, so it is not counted. Parents follow their
-/// children.
+/// children. With a preferred zone, every partition has a replica there, which coordinates it.
 final class Balancer {
     private final ClusterLayout before;
     private final List<PartitionId> partitions;
@@ -68,7 +68,9 @@ final class Balancer {
     static ClusterLayout balance(ClusterLayout layout) {
         Balancer balancer = new Balancer(layout);
         balancer.addMissingReplicas();
+        balancer.removeSurplusSystemReplicas();
         balancer.placements.keySet().forEach(balancer::spreadOverZones);
+        balancer.placements.keySet().forEach(balancer::reachPreferredZone);
         balancer.levelNewReplicas();
         balancer.level(balancer.replicaCounts, balancer::keepsZones, balancer::move);
         return balancer.withEvenCoordinators();
@@ -96,6 +98,7 @@ final class Balancer {
     /// {@return an order of nodes in which the best one for a further replica comes first}
     private Comparator<NodeId> byLoad(PartitionId partition) {
         return Comparator.<NodeId>comparingLong(node -> inZone(partition, node))
+                .thenComparing(node -> !before.isPreferred(node) || inZone(partition, node) > 0)
                 .thenComparingInt(node -> replicaCounts.getOrDefault(node, 0));
     }
 
@@ -106,7 +109,7 @@ final class Balancer {
     }
 
     private void addMissingReplicas() {
-        int system = ClusterLayout.systemReplicas(before.replicas(), before.nodes().size());
+        int system = before.systemReplicas();
         placements.forEach((partition, nodes) -> {
             while (nodes.size() < (partition.isSystem() ? system : before.replicas())) {
                 NodeId target = bestTarget(partition).orElseThrow();
@@ -115,6 +118,27 @@ final class Balancer {
             }
         });
         levelNewReplicas();
+    }
+
+    private void removeSurplusSystemReplicas() {
+        List<NodeId> nodes = nodesOf(ClusterLayout.SYSTEM);
+        while (nodes.size() > before.systemReplicas()) {
+            nodes.remove(Collections.max(nodes.reversed(), byLoad(ClusterLayout.SYSTEM)));
+        }
+    }
+
+    /// With more zones than replicas, a partition may have none there.
+    private void reachPreferredZone(PartitionId partition) {
+        NodeId to = bestTarget(partition).filter(before::isPreferred).orElse(null);
+        if (to != null && inZone(partition, to) == 0) {
+            take(new Step(partition, Collections.max(nodesOf(partition), byLoad(partition)), to));
+        }
+    }
+
+    private void take(Step step) {
+        move(step);
+        count(step.partition(), step.from(), -1);
+        count(step.partition(), step.to(), 1);
     }
 
     /// Replicas that must be copied anyway can go to another node at no cost.
@@ -132,17 +156,17 @@ final class Balancer {
             if (inZone(partition, from) - inZone(partition, to) < 2) {
                 return;
             }
-            move(new Step(partition, from, to));
-            count(partition, from, -1);
-            count(partition, to, 1);
+            take(new Step(partition, from, to));
         }
     }
 
     private boolean keepsZones(Step step) {
         PartitionId partition = step.partition();
+        long stayingMin = before.isPreferred(step.from()) ? 1 : 0;
         return !nodesOf(partition).contains(step.to())
                 && (shareZone(step.from(), step.to())
-                        || inZone(partition, step.to()) < inZone(partition, step.from()));
+                        || inZone(partition, step.from())
+                                > Math.max(stayingMin, inZone(partition, step.to())));
     }
 
     private void move(Step step) {
@@ -150,6 +174,7 @@ final class Balancer {
     }
 
     private ClusterLayout withEvenCoordinators() {
+        placements.values().forEach(this::putPreferredFirst);
         SortedMap<NodeId, Integer> counts = new TreeMap<>();
         before.nodes().forEach(node -> counts.put(node, 0));
         partitions.forEach(id -> counts.merge(nodesOf(id).getFirst(), 1, Integer::sum));
@@ -157,13 +182,22 @@ final class Balancer {
                 counts,
                 step -> {
                     List<NodeId> nodes = nodesOf(step.partition());
-                    return nodes.getFirst().equals(step.from()) && nodes.contains(step.to());
+                    return nodes.getFirst().equals(step.from())
+                            && nodes.contains(step.to())
+                            && before.isPreferred(step.from()) == before.isPreferred(step.to());
                 },
                 step -> {
                     List<NodeId> nodes = nodesOf(step.partition());
                     Collections.swap(nodes, 0, nodes.indexOf(step.to()));
                 });
         return before.withPlacements(placements);
+    }
+
+    private void putPreferredFirst(List<NodeId> nodes) {
+        nodes.stream()
+                .filter(before::isPreferred)
+                .findFirst()
+                .ifPresent(node -> Collections.swap(nodes, 0, nodes.indexOf(node)));
     }
 
     /// Takes steps along augmenting paths, until none leads from a node to one whose count is lower

@@ -1,5 +1,6 @@
 package io.ridgeline.runtime.layout;
 
+import io.ridgeline.api.v1.Balance;
 import io.ridgeline.api.v1.ChangeLayoutRequest;
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.v1.MoveReplica;
@@ -45,7 +46,7 @@ record LayoutPlanner(
                             replace(
                                     node("node", request.getReplaceNode().getNode()),
                                     node("by", request.getReplaceNode().getBy()));
-                    case BALANCE -> Balancer.balance(layout);
+                    case BALANCE -> balance(request.getBalance());
                     case MOVE_REPLICA -> move(request.getMoveReplica());
                     case SPLIT_PARTITION -> splits.split(request.getSplitPartition());
                     case MERGE_PARTITIONS -> splits.merge(request.getMergePartitions());
@@ -67,6 +68,23 @@ record LayoutPlanner(
                     }
                 });
         return next;
+    }
+
+    /// Also takes the zones that the nodes have now, since an operator may have corrected them.
+    private ClusterLayout balance(Balance request) {
+        SortedMap<NodeId, String> zones = new TreeMap<>(layout.zones());
+        zones.replaceAll((node, old) -> {
+            Member member = running.get(node);
+            return member == null ? old : member.labels().getOrDefault(FoundingMember.ZONE, old);
+        });
+        String preferred =
+                request.hasPreferredZone() ? request.getPreferredZone() : layout.preferredZone();
+        if (!preferred.isEmpty() && request.hasPreferredZone()) {
+            if (!zones.containsValue(preferred)) {
+                throw refused("no node is in zone %s; see 'ridgeline layout'".formatted(preferred));
+            }
+        }
+        return Balancer.balance(layout.withZones(zones, preferred));
     }
 
     private ClusterLayout add(List<NodeId> nodes) {
@@ -164,7 +182,8 @@ record LayoutPlanner(
                 removed,
                 layout.placements(),
                 layout.lineage(),
-                layout.numbers());
+                layout.numbers(),
+                layout.preferredZone());
     }
 
     private void requireInLayout(NodeId node) {

@@ -5,6 +5,7 @@ import io.ridgeline.api.v1.ChangeLayoutResponse;
 import io.ridgeline.api.v1.ErrorCode;
 import io.ridgeline.api.v1.Layout;
 import io.ridgeline.api.v1.ReplicaMove;
+import io.ridgeline.engine.Protocol;
 import io.ridgeline.engine.state.PartitionStatus;
 import io.ridgeline.engine.state.PartitionView;
 import io.ridgeline.engine.state.Role;
@@ -271,6 +272,12 @@ public final class LayoutService {
         tail.layout().ifPresent(this::adopt);
         peers.newestLayout().ifPresent(this::adopt);
         ClusterLayout before = current;
+        if (!request.getBalance().getPreferredZone().isEmpty()
+                && before.placements().keySet().stream()
+                        .noneMatch(each -> replicas.logVersion(each) >= Protocol.PREFERRED_ZONE)) {
+            throw LayoutPlanner.refused(
+                    "nodes of the last release would forget the preferred zone; run 'ridgeline upgrade finish' first");
+        }
         ClusterLayout after =
                 new LayoutPlanner(
                                 before,

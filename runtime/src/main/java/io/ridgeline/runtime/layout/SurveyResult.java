@@ -123,7 +123,10 @@ final class SurveyResult {
     ///
     /// @param copyRate the bytes per second that a node receives for new replicas
     Layout describe(ClusterLayout layout, ClusterRecord record, long copyRate) {
-        Layout.Builder message = Layout.newBuilder().setVersion(layout.version());
+        Layout.Builder message =
+                Layout.newBuilder()
+                        .setVersion(layout.version())
+                        .setPreferredZone(layout.preferredZone());
         layout.zones()
                 .forEach((node, zone) ->
                         message.addNodes(

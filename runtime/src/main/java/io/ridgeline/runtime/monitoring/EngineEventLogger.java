@@ -202,6 +202,9 @@ final class EngineEventLogger {
             case EngineEvent.Fenced _ ->
                     error(
                             "{} stopped on this node after a recovery on another one; run 'ridgeline partition rejoin'");
+            case EngineEvent.RivalFound _ ->
+                    error(
+                            "{} stopped on this node, because both sides of a cut were recovered; see \"If both regions were recovered\" in docs/operating/regions.md");
             case EngineEvent.Readmitted e -> info("readmitted node " + e.replica() + " to {}");
             case EngineEvent.BecameVoter _ -> info("this node votes in {}");
             case EngineEvent.Repaired _ -> info("repaired damaged entries in {}");

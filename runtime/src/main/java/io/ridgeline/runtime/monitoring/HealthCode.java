@@ -31,6 +31,9 @@ enum HealthCode {
     QUORUM_REDUCED(
             false,
             "Start or replace the missing nodes, or raise the write quorum with 'ridgeline partition quorum'."),
+    ZONE_AT_RISK(
+            false,
+            "Bring back any missing zone, and run 'ridgeline balance'. If the finding stays, add nodes or zones, or raise the write quorum."),
     REPLICA_LAGGING(
             false, "Check the disk and the log of this node, then run 'ridgeline partition sync'."),
     CONFIRMATION_GAP(

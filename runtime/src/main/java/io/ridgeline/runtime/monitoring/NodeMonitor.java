@@ -191,9 +191,11 @@ public final class NodeMonitor {
         if (sizes == null) {
             sizes = new EntrySizes(running.partitions());
         }
+        Map<NodeId, String> zones = running.zones();
         for (PartitionMonitor partition : partitions.values()) {
             next.addPartitions(partition.describe(sizes, metrics.takeovers()));
             partition.check(findings);
+            partition.checkZones(zones, findings);
         }
         Map<String, Lag> subscribers = subscribers(now);
         findings.checkHost(

@@ -8,6 +8,7 @@ import io.ridgeline.engine.state.PartitionStatus.Degradation;
 import io.ridgeline.engine.state.PartitionStatus.ReplicaStatus;
 import io.ridgeline.engine.state.QuorumInUse;
 import io.ridgeline.engine.state.Role;
+import io.ridgeline.runtime.cluster.ZoneRisk;
 import io.ridgeline.runtime.shard.EntrySizes;
 import io.ridgeline.spi.NodeId;
 import io.ridgeline.spi.PartitionId;
@@ -181,6 +182,29 @@ final class PartitionMonitor {
                         "its replica is behind and does not catch up");
             }
         });
+    }
+
+    /// Checks the members and quorums that the log has, which may differ from the layout.
+    ///
+    /// @param zones the zone of each node; empty for one without a zone
+    void checkZones(Map<NodeId, String> zones, HealthFindings findings) {
+        if (!coordinates()) {
+            return;
+        }
+        List<NodeId> members =
+                status.replicas().stream()
+                        .filter(ReplicaStatus::member)
+                        .map(ReplicaStatus::node)
+                        .toList();
+        if (zones.keySet().containsAll(members)) {
+            ZoneRisk.of(
+                            members.stream().map(node -> zones.getOrDefault(node, "")).toList(),
+                            status.quorum().write(),
+                            status.quorum().takeover(),
+                            zones.values())
+                    .ifPresent(risk ->
+                            findings.add(HealthCode.ZONE_AT_RISK, status.partition(), risk));
+        }
     }
 
     PartitionDetails describe(EntrySizes sizes, Takeovers takeovers) {

@@ -53,8 +53,12 @@ final class PartitionStatusMapper {
     }
 
     private static LogStatus.Builder log(io.ridgeline.engine.state.PartitionStatus status) {
-        return LogStatus.newBuilder()
-                .setHistory(status.history())
+        LogStatus.Builder log = LogStatus.newBuilder();
+        Long contestedAfter = status.contestedAfter();
+        if (contestedAfter != null) {
+            log.setContestedAfter(contestedAfter);
+        }
+        return log.setHistory(status.history())
                 .setEnd(
                         LogEnd.newBuilder()
                                 .setIndex(status.last().index())

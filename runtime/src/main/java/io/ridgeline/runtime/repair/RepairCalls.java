@@ -115,7 +115,7 @@ public final class RepairCalls {
                 SyncReplicaResponse.getDefaultInstance());
     }
 
-    /// Continues a partition with the replica on this node alone.
+    /// Continues a partition with the replica on this node, alone or with the other survivors.
     public CompletableFuture<RecoverPartitionResponse> recover(RecoverPartitionRequest request) {
         Partition partition = commands.ownReplica(request.getPartition(), request.getNode());
         LogPosition end = position(request.getExpectedEnd());
@@ -123,13 +123,16 @@ public final class RepairCalls {
         return commands.execute(
                 partition,
                 reply ->
-                        new AdminCommand.Recover(
-                                partition.id(),
-                                end,
-                                commands.context().wallClock().millis(),
-                                reason,
-                                request.getDryRun(),
-                                reply),
+                        request.getWithoutLoss()
+                                ? new AdminCommand.RecoverWithoutLoss(
+                                        partition.id(), request.getDryRun(), reply)
+                                : new AdminCommand.Recover(
+                                        partition.id(),
+                                        end,
+                                        commands.context().wallClock().millis(),
+                                        reason,
+                                        request.getDryRun(),
+                                        reply),
                 RecoverPartitionResponse.getDefaultInstance());
     }
 

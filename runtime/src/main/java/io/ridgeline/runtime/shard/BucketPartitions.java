@@ -61,6 +61,7 @@ final class BucketPartitions {
         nodes.keySet().retainAll(partitions.keySet());
         partitions.forEach(
                 (id, partition) -> partition.place(next.nodesOf(id), shard.remoteCoordinator(id)));
+        shard.onPreferredNodes(next.preferredNodes(), now);
         shard.onLayout(layoutVersion, nodes, next.lineage(), now);
     }
 

@@ -27,7 +27,8 @@ class NodeNumbersTest {
             SortedMap<NodeId, Integer> numbers) {
         SortedMap<NodeId, String> zones = new TreeMap<>();
         present.forEach(node -> zones.put(node, ""));
-        return new ClusterLayout(0, 1, 1, zones, removed, new TreeMap<>(), Lineage.NONE, numbers);
+        return new ClusterLayout(
+                0, 1, 1, zones, removed, new TreeMap<>(), Lineage.NONE, numbers, "");
     }
 
     @Test

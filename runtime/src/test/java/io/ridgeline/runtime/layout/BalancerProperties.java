@@ -71,10 +71,12 @@ class BalancerProperties {
         int zones = Set.copyOf(layout.zones().values()).size();
         layout.placements()
                 .forEach((id, nodes) -> {
-                    int count =
-                            id.isSystem() ? Math.min(5, layout.nodes().size()) : layout.replicas();
+                    int count = nodes.size();
                     assertThat(nodes)
-                            .hasSize(count)
+                            // Only a balance removes a replica of the system partition.
+                            .hasSizeBetween(
+                                    id.isSystem() ? layout.systemReplicas() : layout.replicas(),
+                                    id.isSystem() ? 5 : layout.replicas())
                             .doesNotHaveDuplicates()
                             .isSubsetOf(layout.nodes());
                     assertThat(nodes.stream().map(node -> layout.zones().get(node)).distinct())

@@ -72,6 +72,7 @@ class PartitionMonitorTest {
                 "",
                 List.of(),
                 false,
+                null,
                 false,
                 null);
     }

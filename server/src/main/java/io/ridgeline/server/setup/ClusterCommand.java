@@ -55,11 +55,11 @@ public final class ClusterCommand {
                 if (init.cores != null) {
                     BucketChoice.addForCores(init.cores, shared);
                 }
+                List<Host> hosts = hosts(init);
+                String zones = ReplicaChoice.addForZones(hosts, shared);
                 List<Written> written =
                         folder.init(
-                                hosts(init),
-                                shared,
-                                new AuthorityFiles(path(init.caCertificate), key));
+                                hosts, shared, new AuthorityFiles(path(init.caCertificate), key));
                 BucketChoice choice = folder.buckets();
                 print(
                         path,
@@ -72,7 +72,7 @@ public final class ClusterCommand {
                           export RIDGELINE_SERVER=%s
                           export RIDGELINE_CA=%s RIDGELINE_TOKEN=$(cat %s)
                           ridgeline status
-                        The console is at https://%s/console/
+                        %sThe console is at https://%s/console/
                         Keep %s safe, and off the hosts: 'cluster add' and 'cluster renew' need it.\
                         """
                                 .formatted(
@@ -80,6 +80,7 @@ public final class ClusterCommand {
                                         folder.servers(),
                                         quoted(path.resolve(ClusterFolder.AUTHORITY)),
                                         quoted(path.resolve(ClusterFolder.TOKEN)),
+                                        zones,
                                         written.getFirst().host().endpoint(Port.MANAGEMENT),
                                         path));
             }
