@@ -45,7 +45,9 @@ record LayoutPrinter(Terminal terminal, boolean json) {
             for (LayoutStatus.Node node : layout.nodes()) {
                 nodes.row(
                         node.node(),
-                        node.zone(),
+                        !node.zone().isEmpty() && node.zone().equals(layout.preferredZone())
+                                ? node.zone() + " (preferred)"
+                                : node.zone(),
                         ofClients.stream()
                                 .filter(each -> each.nodes().contains(node.node()))
                                 .count(),

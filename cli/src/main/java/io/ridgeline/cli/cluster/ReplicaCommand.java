@@ -1,24 +1,35 @@
 package io.ridgeline.cli.cluster;
 
+import io.ridgeline.admin.DrainedReplicas;
 import io.ridgeline.admin.OperationContext;
 import io.ridgeline.admin.ReplicaAction;
 import io.ridgeline.admin.ReplicaChange;
 import io.ridgeline.cli.output.Progress;
+import java.util.List;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// The commands for one replica of a partition: `sync`, `drain`, `return` and `rebuild`.
+/// The commands for the replicas of a partition: `sync`, `drain`, `return` and `rebuild`.
 abstract class ReplicaCommand extends PartitionSubcommand {
-    @Parameters(paramLabel = "PARTITION", description = "The number of the partition.")
-    String partition = "";
+    /// A command that names its replica.
+    abstract static class OfOneReplica extends ReplicaCommand {
+        @Parameters(paramLabel = "PARTITION", description = "The number of the partition.")
+        String partition = "";
 
-    @Option(
-            names = "--node",
-            paramLabel = "NODE",
-            required = true,
-            description = "The node of the replica.")
-    String node = "";
+        @Option(
+                names = "--node",
+                paramLabel = "NODE",
+                required = true,
+                description = "The node of the replica.")
+        String node = "";
+
+        final int change(OperationContext context, ReplicaAction action, boolean waits) {
+            return report(
+                    context, ReplicaChange.run(context, number(partition), node, action), waits);
+        }
+    }
 
     @Command(
             name = "sync",
@@ -27,7 +38,7 @@ abstract class ReplicaCommand extends PartitionSubcommand {
                 "",
                 "Replicas catch up by themselves. This lifts the rate limit of a new or rebuilt one, and waits."
             })
-    static final class Sync extends ReplicaCommand {
+    static final class Sync extends OfOneReplica {
         @Override
         int run(OperationContext context) {
             return report(context, ReplicaChange.sync(context, number(partition), node), true);
@@ -41,15 +52,15 @@ abstract class ReplicaCommand extends PartitionSubcommand {
                 "",
                 "It stops voting, coordinating and serving reads, and keeps its data. Refused if fewer than a quorum of intact copies would remain."
             })
-    static final class Drain extends ReplicaCommand {
+    static final class Drain extends OfOneReplica {
         @Override
         int run(OperationContext context) {
             return change(context, ReplicaAction.DRAIN, false);
         }
     }
 
-    /// A command after which the replica has to catch up before it counts again.
-    abstract static class Readmission extends ReplicaCommand {
+    /// The option of a command after which a replica has to catch up before it counts again.
+    static final class Readmission {
         @Option(
                 names = "--wait",
                 description = "Wait until it counts again, and show the progress.")
@@ -58,13 +69,57 @@ abstract class ReplicaCommand extends PartitionSubcommand {
 
     @Command(
             name = "return",
-            description = "Bring a drained replica back.",
-            footer = {"", "It counts again once it has caught up."})
-    static final class Return extends Readmission {
+            description = "Bring drained replicas back.",
+            footer = {
+                "",
+                "Each counts again once it has caught up. A recovery without loss drains the replicas that it leaves out."
+            })
+    static final class Return extends ReplicaCommand {
+        @Parameters(
+                paramLabel = "PARTITION",
+                arity = "0..1",
+                description = "The number of the partition.")
+        String partition = "";
+
+        @Option(names = "--all", description = "All drained replicas of the node or the zone.")
+        boolean all;
+
+        @Option(names = "--node", paramLabel = "NODE", description = "The node of the replica.")
+        String node = "";
+
+        @Option(
+                names = "--in-zone",
+                paramLabel = "ZONE",
+                description = "With --all: all nodes of a zone.")
+        String zone = "";
+
+        @Mixin Readmission readmission = new Readmission();
 
         @Override
         int run(OperationContext context) {
-            return change(context, ReplicaAction.RETURN, waits);
+            if (all != partition.isEmpty()
+                    || node.isEmpty() == zone.isEmpty()
+                    || (!all && node.isEmpty())) {
+                throw usage("give PARTITION and --node, or --all and either --node or --in-zone");
+            }
+            List<ReplicaChange> changes =
+                    all
+                            ? DrainedReplicas.returnAll(
+                                    context,
+                                    node.isEmpty()
+                                            ? DrainedReplicas.nodesIn(context, zone)
+                                            : List.of(node))
+                            : List.of(
+                                    ReplicaChange.run(
+                                            context,
+                                            number(partition),
+                                            node,
+                                            ReplicaAction.RETURN));
+            if (changes.isEmpty() && !common.json) {
+                printLine("no replica is drained there");
+            }
+            changes.forEach(change -> report(context, change, readmission.waits));
+            return 0;
         }
     }
 
@@ -75,16 +130,13 @@ abstract class ReplicaCommand extends PartitionSubcommand {
                 "",
                 "Its node copies at most ridgeline.limits.copy-rate. Refused if fewer than a quorum of intact copies would remain."
             })
-    static final class Rebuild extends Readmission {
+    static final class Rebuild extends OfOneReplica {
+        @Mixin Readmission readmission = new Readmission();
 
         @Override
         int run(OperationContext context) {
-            return change(context, ReplicaAction.REBUILD, waits);
+            return change(context, ReplicaAction.REBUILD, readmission.waits);
         }
-    }
-
-    final int change(OperationContext context, ReplicaAction action, boolean waits) {
-        return report(context, ReplicaChange.run(context, number(partition), node, action), waits);
     }
 
     /// Prints the state of the replica.

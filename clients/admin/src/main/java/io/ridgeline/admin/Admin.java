@@ -13,6 +13,7 @@ import io.ridgeline.client.Position;
 import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.RidgelineException;
+import java.util.Collection;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -260,8 +261,16 @@ public final class Admin {
     /// @return the reasons why partitions could not be finished, by their numbers; empty if all
     ///   logs use the newest version
     public SortedMap<Integer, RidgelineException> finishUpgrade() {
+        SortedMap<Integer, RidgelineException> failures = finishUpgrade(calls.partitions());
+        // A single node has no system partition.
+        return failures.isEmpty() && health().quorums(LayoutStatus.SYSTEM_PARTITION).isPresent()
+                ? finishUpgrade(List.of(LayoutStatus.SYSTEM_PARTITION))
+                : failures;
+    }
+
+    private SortedMap<Integer, RidgelineException> finishUpgrade(Collection<Integer> partitions) {
         SortedMap<Integer, CompletableFuture<FinishUpgradeResponse>> answers = new TreeMap<>();
-        for (int partition : calls.partitions()) {
+        for (int partition : partitions) {
             answers.put(
                     partition,
                     calls.command(

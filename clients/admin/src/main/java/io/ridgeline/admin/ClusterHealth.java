@@ -4,6 +4,7 @@ import io.ridgeline.api.forms.Release;
 import io.ridgeline.api.v1.Fork;
 import io.ridgeline.api.v1.GetStatusResponse;
 import io.ridgeline.api.v1.LogStatus;
+import io.ridgeline.api.v1.MemberStatus;
 import io.ridgeline.api.v1.PartitionStatus;
 import io.ridgeline.api.v1.ReplicaProgress;
 import io.ridgeline.client.Position;
@@ -13,10 +14,12 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /// The state of all partitions, from the reports of all nodes that answer. Immutable.
 public final class ClusterHealth {
@@ -25,6 +28,9 @@ public final class ClusterHealth {
             new TreeMap<>(Integer::compareUnsigned);
 
     private final SortedMap<String, Release> releases = new TreeMap<>();
+
+    /// The members that each answering node hears, itself included.
+    private final SortedMap<String, Set<String>> heard = new TreeMap<>();
 
     /// A problem of a partition or of one of its replicas, which an operator should know about.
     ///
@@ -54,6 +60,12 @@ public final class ClusterHealth {
         partitions.forEach(partition -> reports.put(partition, new TreeMap<>()));
         for (GetStatusResponse status : statuses) {
             releases.put(status.getNode(), new Release(status.getVersion(), status.getCommit()));
+            heard.put(
+                    status.getNode(),
+                    status.getMembersList().stream()
+                            .filter(member -> member.getState().equals("alive"))
+                            .map(MemberStatus::getNode)
+                            .collect(Collectors.toSet()));
             List<PartitionStatus> all = new ArrayList<>(status.getPartitionsList());
             if (status.hasSystemPartition()) {
                 all.add(status.getSystemPartition());
@@ -214,8 +226,10 @@ public final class ClusterHealth {
                                         partition,
                                         node,
                                         "FENCED",
-                                        "recovered without this replica; run 'ridgeline partition rejoin --all --node %s --export FILE'"
-                                                .formatted(node)));
+                                        log.hasContestedAfter() && !isAvailable(partition)
+                                                ? log.getStopReason()
+                                                : "recovered without this replica; run 'ridgeline partition rejoin --all --node %s --export FILE'"
+                                                        .formatted(node)));
                     } else if (!log.getStopReason().isEmpty()) {
                         byNode.put(
                                 node,
@@ -254,6 +268,38 @@ public final class ClusterHealth {
         return coordinator(partition)
                 .map(report ->
                         new Position.Place(report.getLog().getHistory(), report.getWatermark()));
+    }
+
+    /// {@return whether a node has answered, and hears another one}
+    boolean hears(String node, String other) {
+        return heard.getOrDefault(node, Set.of()).contains(other);
+    }
+
+    /// {@return whether a node has answered, and all others that have hear it}
+    boolean isHeardByAll(String node) {
+        return heard.containsKey(node)
+                && heard.values().stream().allMatch(each -> each.contains(node));
+    }
+
+    /// {@return the nodes that have gone on without others in some partition, which have not
+    /// returned}
+    Set<String> recoveredNodes() {
+        return reports.values().stream()
+                .flatMap(byNode -> byNode.entrySet().stream())
+                .filter(each -> each.getValue().getLog().hasContestedAfter())
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toSet());
+    }
+
+    /// {@return the partitions whose replicas on a node are fenced, sorted}
+    List<Integer> fenced(String node) {
+        return reports.keySet().stream()
+                .filter(partition ->
+                        reports(partition)
+                                .getOrDefault(node, PartitionStatus.getDefaultInstance())
+                                .getLog()
+                                .getFenced())
+                .toList();
     }
 
     /// {@return the partitions that accept no writes}

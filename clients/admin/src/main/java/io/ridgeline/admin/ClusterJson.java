@@ -17,6 +17,7 @@ public final class ClusterJson {
         return new JsonFields()
                 .put("version", layout.version())
                 .put("settled", layout.settled())
+                .put("preferredZone", layout.preferredZone())
                 .put("nodes", layout.nodes(), ClusterJson::of)
                 .put("partitions", layout.partitions(), ClusterJson::of)
                 .put("remainingMoves", layout.remainingMoves(), ClusterJson::of)

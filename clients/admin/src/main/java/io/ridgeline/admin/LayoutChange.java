@@ -55,6 +55,16 @@ public final class LayoutChange {
                 ChangeLayoutRequest.newBuilder().setBalance(Balance.getDefaultInstance()));
     }
 
+    /// {@return a balance that keeps the coordinators in one zone, for as long as it is healthy}
+    /// Later changes keep this preference.
+    ///
+    /// @param zone the zone of the applications; empty to prefer none
+    public static LayoutChange preferZone(String zone) {
+        return new LayoutChange(
+                ChangeLayoutRequest.newBuilder()
+                        .setBalance(Balance.newBuilder().setPreferredZone(zone)));
+    }
+
     /// {@return a change that moves one replica}
     ///
     /// @param partition the number of its partition

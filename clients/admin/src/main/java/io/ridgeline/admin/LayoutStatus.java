@@ -16,13 +16,15 @@ import java.util.Optional;
 /// @param remainingTime the estimated time to copy their bytes
 /// @param settled whether all moves, splits and merges are known to be complete, so that removed
 ///   nodes can be stopped
+/// @param preferredZone the zone whose nodes should coordinate; empty if none is preferred
 public record LayoutStatus(
         long version,
         List<Node> nodes,
         List<Partition> partitions,
         List<Move> remainingMoves,
         Duration remainingTime,
-        boolean settled) {
+        boolean settled,
+        String preferredZone) {
     /// The partition that stores the layout: 2147483648 as an unsigned number.
     public static final int SYSTEM_PARTITION = Integer.MIN_VALUE;
 
@@ -113,6 +115,7 @@ public record LayoutStatus(
                         .toList(),
                 message.getRemainingMovesList().stream().map(Move::of).toList(),
                 Duration.ofMillis(message.getRemainingMillis()),
-                message.getSettled());
+                message.getSettled(),
+                message.getPreferredZone());
     }
 }

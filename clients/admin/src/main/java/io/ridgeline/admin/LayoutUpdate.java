@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 ///
 /// @param parents the partitions that the change ends
 /// @param isNew false if the layout is known to equal the one before
-/// @param transfers the coordinators that a balance has moved although the layout was even
+/// @param transfers the coordinators that a balance has moved at once
 public record LayoutUpdate(
         LayoutPlan plan,
         List<Integer> parents,
@@ -37,18 +37,18 @@ public record LayoutUpdate(
                 plan, parents, dryRun, plan.layout().version() != version, transfers);
     }
 
-    /// Stores a balance, or plans it. If the layout is even already, it moves the coordinators to
-    /// the nodes that the layout prefers.
+    /// Stores a balance, or plans it. If the layout is even already, or prefers another zone now,
+    /// it moves the coordinators to the nodes that the layout prefers.
     public static LayoutUpdate balance(OperationContext context, LayoutChange balance) {
-        long before = context.admin().layout().version();
-        LayoutUpdate update = run(context, balance, List.of()).comparedTo(before);
-        return update.isNew
+        LayoutStatus before = context.admin().layout();
+        LayoutUpdate update = run(context, balance, List.of()).comparedTo(before.version());
+        return update.isNew && update.plan.layout().preferredZone().equals(before.preferredZone())
                 ? update
                 : new LayoutUpdate(
                         update.plan,
                         List.of(),
                         update.dryRun,
-                        false,
+                        update.isNew,
                         returnCoordinators(context, update.plan.layout()));
     }
 

@@ -13,6 +13,7 @@ import io.ridgeline.api.v1.RecoverPartitionRequest;
 import io.ridgeline.api.v1.RecoverPartitionResponse;
 import io.ridgeline.api.v1.RejoinPartitionRequest;
 import io.ridgeline.client.ClusterCalls;
+import io.ridgeline.client.ErrorCode;
 import io.ridgeline.client.EventKey;
 import io.ridgeline.client.RecordedEvent;
 import io.ridgeline.client.RidgelineException;
@@ -29,19 +30,24 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Recovers partitions that have lost their quorum for good, as a last resort, and brings back the
-/// replicas that a recovery has left out. A recovery can lose acknowledged events, and cannot be
-/// undone.
+/// Recovers partitions that have lost their quorum, and brings back the replicas that a recovery
+/// has left out. Unless its plan is [lossless][RecoveryPlan#isLossless], a recovery is the last
+/// resort: it can lose acknowledged events, and cannot be undone.
 ///
 /// All methods block. They act on the state of the cluster when this object was created, and the
 /// servers refuse them with [io.ridgeline.client.ErrorCode#COMMAND_REFUSED] if a log has changed
 /// since.
 public final class QuorumRecovery {
     private static final int TOKEN_BYTES = 6;
+
+    /// With a smaller write quorum, the servers refuse a recovery without loss.
+    private static final int LOSSLESS_WRITE_QUORUM_MIN = 3;
 
     /// The best log is the greatest. Among equal ones, it is that of the last coordinator, which
     /// knows best how far they are confirmed.
@@ -70,38 +76,34 @@ public final class QuorumRecovery {
     ///
     /// @param node the name of the node
     public List<Integer> fencedPartitions(String node) {
-        return health.findings().stream()
-                .filter(finding -> finding.code().equals("FENCED") && finding.node().equals(node))
-                .map(ClusterHealth.Finding::partition)
-                .toList();
+        return health.fenced(node);
     }
 
     /// Finds out what a recovery would lose, and whether the servers would allow it. Changes
     /// nothing.
     ///
     /// @param partitions the numbers of the partitions to recover
-    /// @param from the node whose logs to continue with; null for the best log of each partition
+    /// @param from the node whose logs to continue with; null for the best log of each partition. A
+    ///   recovery without loss continues with all nodes that this one hears
     /// @return the plan
     public RecoveryPlan plan(Collection<Integer> partitions, @Nullable String from) {
+        return plan(partitions, from, false);
+    }
+
+    /// @param isLastResort whether to begin a new history even where nothing seems to be lost
+    RecoveryPlan plan(Collection<Integer> partitions, @Nullable String from, boolean isLastResort) {
         SortedMap<Integer, String> obstacles = new TreeMap<>(Integer::compareUnsigned);
+        List<Integer> left = new ArrayList<>(new TreeSet<>(partitions));
+        List<RecoveryPlan.Step> lossless =
+                isLastResort ? List.of() : planWithoutLoss(left, from, obstacles);
+        lossless.forEach(step -> left.remove(Integer.valueOf(step.partition())));
+        left.removeAll(obstacles.keySet());
+
         List<RecoveryPlan.Step> steps = new ArrayList<>();
-        for (int partition :
-                partitions.stream().distinct().sorted(Integer::compareUnsigned).toList()) {
-            // A fenced log would give up everything since the last recovery.
-            int newest =
-                    health.reports(partition).values().stream()
-                            .filter(report -> report.getLog().getDamagedEntries() == 0)
-                            .mapToInt(ClusterHealth::forkedHistory)
-                            .max()
-                            .orElse(0);
-            health.reports(partition).entrySet().stream()
-                    .filter(each -> ClusterHealth.forkedHistory(each.getValue()) >= newest)
-                    .filter(each ->
-                            each.getValue().getLog().getEnd().getIndex() > 0
-                                    && (from == null || each.getKey().equals(from)))
-                    .max(Map.Entry.comparingByValue(BY_LOG))
+        for (int partition : left) {
+            bestLog(partition, node -> from == null || node.equals(from))
                     .ifPresentOrElse(
-                            best -> steps.add(step(best.getKey(), best.getValue())),
+                            node -> steps.add(step(node, report(partition, node))),
                             () ->
                                     obstacles.put(
                                             partition,
@@ -112,7 +114,78 @@ public final class QuorumRecovery {
         }
         obstacles.putAll(send(steps, "", true));
         steps.removeIf(step -> obstacles.containsKey(step.partition()));
+        steps.addAll(lossless);
+        steps.sort(Comparator.comparing(RecoveryPlan.Step::partition, Integer::compareUnsigned));
         return new RecoveryPlan(steps, obstacles, token(steps));
+    }
+
+    /// {@return the node with the best log of a partition among some nodes}
+    private Optional<String> bestLog(int partition, Predicate<String> isCandidate) {
+        // A fenced log would give up everything since the last recovery.
+        int newest =
+                health.reports(partition).values().stream()
+                        .filter(report -> report.getLog().getDamagedEntries() == 0)
+                        .mapToInt(ClusterHealth::forkedHistory)
+                        .max()
+                        .orElse(0);
+        return health.reports(partition).entrySet().stream()
+                .filter(each -> ClusterHealth.forkedHistory(each.getValue()) >= newest)
+                .filter(each ->
+                        each.getValue().getLog().getEnd().getIndex() > 0
+                                && isCandidate.test(each.getKey()))
+                .max(Map.Entry.comparingByValue(BY_LOG))
+                .map(Map.Entry::getKey);
+    }
+
+    /// {@return the steps that the servers can take without loss}
+    ///
+    /// @param from a node on the side that is to go on; needed if the network is cut, since the
+    ///   partitions must not go on at different sides
+    private List<RecoveryPlan.Step> planWithoutLoss(
+            List<Integer> partitions, @Nullable String from, Map<Integer, String> obstacles) {
+        Predicate<String> isOnSide = node -> from == null || health.hears(from, node);
+        boolean isOtherSideRecovered = !health.recoveredNodes().stream().allMatch(isOnSide);
+        List<RecoveryPlan.Step> steps = new ArrayList<>();
+        for (int partition : partitions) {
+            // The node adopts the best log of all voters, so it need not have that itself.
+            String node =
+                    bestLog(partition, isOnSide.and(each -> isIntactVoter(log(partition, each))))
+                            .orElse("");
+            PartitionStatus best = report(partition, node);
+            List<String> answering = health.nodes(partition);
+            if (best.getWriteQuorum() < LOSSLESS_WRITE_QUORUM_MIN) {
+                continue;
+            } else if (from == null && !answering.stream().allMatch(health::isHeardByAll)) {
+                obstacles.put(
+                        partition,
+                        "nodes answer on both sides of a cut; choose a side with --from NODE");
+                continue;
+            } else if (isOtherSideRecovered) {
+                obstacles.put(
+                        partition,
+                        "the other side of the cut has been recovered; continue with that one");
+                continue;
+            }
+            long events = best.getLog().getEvents();
+            List<String> missing =
+                    best.getReplicasList().stream()
+                            .filter(member -> !answering.contains(member) || !isOnSide.test(member))
+                            .toList();
+            steps.add(new RecoveryPlan.Step(partition, node, events, events - 1, 0, missing, true));
+        }
+        sendAll(steps, "", true)
+                .forEach((partition, failure) -> {
+                    steps.removeIf(step -> step.partition() == partition);
+                    // A timeout is no reason to offer the last resort.
+                    if (failure.code() != ErrorCode.COMMAND_REFUSED) {
+                        obstacles.put(partition, failure.getMessage());
+                    }
+                });
+        return steps;
+    }
+
+    private static boolean isIntactVoter(LogStatus log) {
+        return log.getVoter() && log.getDamagedEntries() == 0;
     }
 
     private RecoveryPlan.Step step(String node, PartitionStatus chosen) {
@@ -129,11 +202,12 @@ public final class QuorumRecovery {
                 chosen.getPartition(),
                 node,
                 kept,
-                chosen.getWatermark(),
+                Math.min(chosen.getWatermark(), uncontested(chosen.getLog())),
                 Math.max(0, confirmed - kept),
                 chosen.getReplicasList().stream()
                         .filter(member -> !reports.containsKey(member))
-                        .toList());
+                        .toList(),
+                false);
     }
 
     private String token(List<RecoveryPlan.Step> steps) {
@@ -166,30 +240,48 @@ public final class QuorumRecovery {
         return send(plan.steps(), reason, false);
     }
 
-    /// Sends all steps at once, since each waits for a poll.
+    /// Takes those steps of a plan that lose nothing.
+    ///
+    /// @param plan a result of [#plan] of this object
+    /// @return the reasons why these steps failed, by partition
+    public SortedMap<Integer, String> recoverWithoutLoss(RecoveryPlan plan) {
+        return send(plan.steps().stream().filter(RecoveryPlan.Step::lossless).toList(), "", false);
+    }
+
     private SortedMap<Integer, String> send(
+            List<RecoveryPlan.Step> steps, String reason, boolean dryRun) {
+        SortedMap<Integer, String> failures = new TreeMap<>(Integer::compareUnsigned);
+        sendAll(steps, reason, dryRun)
+                .forEach((partition, failure) -> failures.put(partition, failure.getMessage()));
+        return failures;
+    }
+
+    /// Sends all steps at once, since each waits for a poll.
+    private Map<Integer, RidgelineException> sendAll(
             List<RecoveryPlan.Step> steps, String reason, boolean dryRun) {
         Map<Integer, CompletableFuture<RecoverPartitionResponse>> answers = new HashMap<>();
         for (RecoveryPlan.Step step : steps) {
+            RecoverPartitionRequest.Builder request =
+                    RecoverPartitionRequest.newBuilder()
+                            .setPartition(step.partition())
+                            .setNode(step.node())
+                            .setReason(reason)
+                            .setDryRun(dryRun)
+                            .setWithoutLoss(step.lossless());
+            if (!step.lossless()) {
+                request.setExpectedEnd(log(step.partition(), step.node()).getEnd());
+            }
             answers.put(
                     step.partition(),
                     calls.commandAt(
-                            step.node(),
-                            AdminGrpc.getRecoverPartitionMethod(),
-                            RecoverPartitionRequest.newBuilder()
-                                    .setPartition(step.partition())
-                                    .setNode(step.node())
-                                    .setExpectedEnd(log(step.partition(), step.node()).getEnd())
-                                    .setReason(reason)
-                                    .setDryRun(dryRun)
-                                    .build()));
+                            step.node(), AdminGrpc.getRecoverPartitionMethod(), request.build()));
         }
-        SortedMap<Integer, String> failures = new TreeMap<>(Integer::compareUnsigned);
+        Map<Integer, RidgelineException> failures = new HashMap<>();
         answers.forEach((partition, answer) -> {
             try {
                 ClusterCalls.await(answer);
             } catch (RidgelineException e) {
-                failures.put(partition, e.getMessage());
+                failures.put(partition, e);
             }
         });
         return failures;
@@ -260,12 +352,19 @@ public final class QuorumRecovery {
     }
 
     private long lastSharedSequence(int partition, String node) {
-        int history = log(partition, node).getHistory();
-        return health.forks(partition).stream()
-                .dropWhile(fork -> fork.getOldHistory() != history)
-                .mapToLong(Fork::getLastSequence)
-                .min()
-                .orElse(-1);
+        LogStatus log = log(partition, node);
+        long forked =
+                health.forks(partition).stream()
+                        .dropWhile(fork -> fork.getOldHistory() != log.getHistory())
+                        .mapToLong(Fork::getLastSequence)
+                        .min()
+                        .orElse(-1);
+        return Math.min(forked, uncontested(log));
+    }
+
+    /// {@return the last sequence before a log went on without nodes that may have gone on, too}
+    private static long uncontested(LogStatus log) {
+        return log.hasContestedAfter() ? log.getContestedAfter() : Long.MAX_VALUE;
     }
 
     private List<RecordedEvent> page(int partition, String node, long fromSequence) {
@@ -300,8 +399,10 @@ public final class QuorumRecovery {
     }
 
     private LogStatus log(int partition, String node) {
-        return health.reports(partition)
-                .getOrDefault(node, PartitionStatus.getDefaultInstance())
-                .getLog();
+        return report(partition, node).getLog();
+    }
+
+    private PartitionStatus report(int partition, String node) {
+        return health.reports(partition).getOrDefault(node, PartitionStatus.getDefaultInstance());
     }
 }

@@ -254,6 +254,7 @@ final class OperationRequest {
                         context,
                         parameters.partitions(),
                         parameters.text("node").isBlank() ? null : node(),
+                        false,
                         parameters.text("token"),
                         dryRun ? "" : parameters.required("reason"));
         token = recovery.plan().token();

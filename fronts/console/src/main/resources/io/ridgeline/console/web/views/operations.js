@@ -49,7 +49,7 @@ const OPERATIONS = [
     text: 'Hides an event that consumers cannot process. They get a placeholder of type $skipped instead.' },
   { group: 'Last resort', id: 'recover', title: 'Recover a lost quorum', isFinal: true,
     fields: [PARTITIONS, { ...node('From node'), hint: 'the one with the best log', isOptional: true }, REASON],
-    text: 'Continues with the log of one replica, and can lose acknowledged events. If the missing nodes can be started, do that instead.' },
+    text: 'Can lose acknowledged events, unless the preview says that it loses nothing, as with one of two regions. If the missing nodes can be started, do that instead.' },
   { group: 'Last resort', id: 'rejoin', title: 'Rejoin after a recovery', fields: REPLICAS, isFinal: true,
     text: 'Deletes fenced replicas, so that their node copies the recovered partitions. Needs the role admin.' },
 ];
