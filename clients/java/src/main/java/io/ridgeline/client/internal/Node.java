@@ -12,6 +12,12 @@ public final class Node {
     /// The time for which a node is left alone after the [Watchdog] has ended its calls.
     private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+    /// Longer than a round trip between the zones of one region, and shorter than one between
+    /// regions.
+    private static final long FAR_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+    private static final long UNMEASURED = Long.MAX_VALUE;
+
     final String address;
     final OpenCalls calls;
     public final ManagedChannel channel;
@@ -24,6 +30,7 @@ public final class Node {
     private volatile boolean isSilent;
     private volatile long silentUntilNanos;
     private volatile boolean isShunned;
+    private volatile long shortestTripNanos = UNMEASURED;
     private final AtomicBoolean isSuspected = new AtomicBoolean();
 
     /// @param calls an interceptor of the channel
@@ -92,6 +99,22 @@ public final class Node {
     /// {@return whether the node should get requests only as a last resort}
     boolean isShunned() {
         return isShunned;
+    }
+
+    /// Notes the time that a probe of the [DistanceSurvey] has taken.
+    void noteTrip(long nanos) {
+        shortestTripNanos = Math.min(shortestTripNanos, nanos);
+    }
+
+    /// {@return whether the node is known to be in the region of this client}
+    boolean isNear() {
+        return shortestTripNanos < FAR_NANOS;
+    }
+
+    /// {@return whether both distances are known, and this node is in a farther region}
+    boolean isMuchFartherThan(Node other) {
+        long own = shortestTripNanos;
+        return own != UNMEASURED && own - other.shortestTripNanos >= FAR_NANOS;
     }
 
     void answered() {

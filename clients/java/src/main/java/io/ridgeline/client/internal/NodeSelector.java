@@ -136,10 +136,14 @@ public final class NodeSelector {
 
     /// Begins with the coordinator of a read's partition, which another node would have to ask or
     /// wait for. Only a server that the user has named qualifies, since others may be out of reach.
+    /// One in another region does not: it would have to ask a third node in its turn.
     ///
     /// @param coordinator null if it is unknown
     NodeSelector preferring(@Nullable Node coordinator) {
-        preferred = coordinator != null && nodes.isGiven(coordinator) ? coordinator : null;
+        preferred =
+                coordinator != null && nodes.isGiven(coordinator) && !nodes.isFar(coordinator)
+                        ? coordinator
+                        : null;
         isRead = true;
         return this;
     }
@@ -168,7 +172,20 @@ public final class NodeSelector {
         if (holding.isEmpty() || (!anyFailed && any != null && holding.contains(any))) {
             return any;
         }
-        Node holder = Nodes.first(holding, turn, failures, node -> node.isUsable(nowNanos));
+        Node holder =
+                anyFailed
+                        ? null
+                        : Nodes.first(
+                                holding,
+                                turn,
+                                failures,
+                                node ->
+                                        node.isUsable(nowNanos)
+                                                && !nodes.isFar(node)
+                                                && !node.isShunned());
+        if (holder == null) {
+            holder = Nodes.first(holding, turn, failures, node -> node.isUsable(nowNanos));
+        }
         // The replicas may be reachable at the addresses that the user gave.
         return holder == null ? any : holder;
     }

@@ -18,7 +18,7 @@ import java.util.Map;
 /// [Watchdog].
 final class NodeSurvey {
     private static final System.Logger LOG = System.getLogger(NodeSurvey.class.getName());
-    private static final GetRoutingRequest PROBE =
+    static final GetRoutingRequest PROBE =
             GetRoutingRequest.newBuilder().setHealthOnly(true).build();
     private static final int WITNESSES_MAX = 4;
 

@@ -191,6 +191,16 @@ public final class Nodes {
         return chosen;
     }
 
+    /// Sends the requests that any node can serve to this one from now on.
+    void use(Node node) {
+        preferred = nodes.indexOf(node);
+    }
+
+    /// {@return whether a node is much farther away than the one that gets other requests}
+    boolean isFar(Node node) {
+        return node.isMuchFartherThan(nodes.get(preferred));
+    }
+
     /// Prefers another node for the next requests, because this one answered but cannot serve.
     void avoid(Node node) {
         node.suspect();

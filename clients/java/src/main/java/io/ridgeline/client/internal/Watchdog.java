@@ -26,7 +26,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /// asked as witnesses. Its calls end as soon as a witness has lost it, too; or, if the witnesses
 /// still hear it, after a few seconds. Without a witness there is no better place for them.
 ///
-/// The [NodeSurvey] deals with nodes that answer slowly, or say that they are sick.
+/// The [NodeSurvey] deals with nodes that answer slowly, or say that they are sick, and the
+/// [DistanceSurvey] with those that are far away.
 ///
 /// Time is counted in ticks, so that a pause of this process does not count against a node.
 /// Everything but [#wake] runs on the client's event loop.
@@ -48,6 +49,7 @@ public final class Watchdog {
     private final Nodes nodes;
     private final Probes probes;
     private final NodeSurvey survey;
+    private final DistanceSurvey distances;
     private final Map<Node, Watch> watches = new HashMap<>();
     private final AtomicBoolean ticking = new AtomicBoolean();
 
@@ -56,6 +58,7 @@ public final class Watchdog {
         this.nodes = nodes;
         probes = new Probes(loop, nodes);
         survey = new NodeSurvey(nodes, probes);
+        distances = new DistanceSurvey(nodes, probes);
     }
 
     /// Watches the nodes until no call waits any more.
@@ -76,6 +79,7 @@ public final class Watchdog {
                 wake();
             }
         }
+        distances.tick();
         if (survey.tick(System.nanoTime())) {
             wake();
         }

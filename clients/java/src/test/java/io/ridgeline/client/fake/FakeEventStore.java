@@ -49,6 +49,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 
 final class FakeEventStore extends EventStoreGrpc.EventStoreImplBase {
@@ -396,6 +397,7 @@ final class FakeEventStore extends EventStoreGrpc.EventStoreImplBase {
     @Override
     public void getRouting(GetRoutingRequest request, StreamObserver<GetRoutingResponse> answers) {
         if (request.getHealthOnly()) {
+            LockSupport.parkNanos(server.probeDelay.toNanos());
             answers.onNext(GetRoutingResponse.newBuilder().setSick(server.isSick).build());
             answers.onCompleted();
             return;

@@ -19,6 +19,7 @@ import java.io.UncheckedIOException;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -79,6 +80,7 @@ public final class FakeServer implements AutoCloseable {
     private final int port;
     private Server server;
     private volatile String members = "";
+    volatile Duration probeDelay = Duration.ZERO;
     volatile boolean isSick;
     volatile boolean isCutOff;
     volatile int replicatedEvents = Integer.MAX_VALUE;
@@ -272,6 +274,11 @@ public final class FakeServer implements AutoCloseable {
     /// Makes the answers to probes say that the host is sick.
     public void sayItIsSick() {
         isSick = true;
+    }
+
+    /// Answers probes as late as a node in another region would.
+    public void answerProbesAfter(Duration delay) {
+        probeDelay = delay;
     }
 
     /// Answers `GetRouting` with the current partitions again.
