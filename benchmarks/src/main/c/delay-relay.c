@@ -1,6 +1,6 @@
 // Passes IPv4 packets between TUN devices after a delay, for kernels without netem.
 //   delay-relay MICROSECONDS DEVICE...
-// The nth device gets the packets whose destination ends with n. Prints a line once the devices exist.
+// A device whose name ends with -n gets the packets whose destination ends with n. Prints a line once the devices exist.
 #define _GNU_SOURCE
 #include <fcntl.h>
 #include <linux/if.h>
@@ -43,7 +43,14 @@ int main(int count, char **arguments) {
     if (devices < 1 || devices > DEVICES_MAX) return 2;
     long delay = atol(arguments[1]);
     struct pollfd polled[DEVICES_MAX];
-    for (int i = 0; i < devices; i++) polled[i] = (struct pollfd){create(arguments[i + 2]), POLLIN, 0};
+    int receivers[256];
+    memset(receivers, -1, sizeof receivers);
+    for (int i = 0; i < devices; i++) {
+        const char *dash = strrchr(arguments[i + 2], '-');
+        if (dash == NULL) return 2;
+        polled[i] = (struct pollfd){create(arguments[i + 2]), POLLIN, 0};
+        receivers[atoi(dash + 1) & 255] = polled[i].fd;
+    }
     puts("ready");
     fflush(stdout);
 
@@ -62,9 +69,9 @@ int main(int count, char **arguments) {
         }
         for (; first < end && queue[first % QUEUE_PACKETS].due <= micros(); first++) {
             struct packet *due = &queue[first % QUEUE_PACKETS];
-            int to = due->bytes[LAST_BYTE_OF_DESTINATION] - 1;
+            int to = receivers[due->bytes[LAST_BYTE_OF_DESTINATION]];
             // A packet that cannot be written is lost, as in any network.
-            if (to >= 0 && to < devices && write(polled[to].fd, due->bytes, due->length) < 0) continue;
+            if (to >= 0 && write(to, due->bytes, due->length) < 0) continue;
         }
     }
 }

@@ -64,7 +64,7 @@ final class Applications {
                                 "kurrentdb://admin:%s@%s?tlsCaFile=%s&maxDiscoverAttempts=1000"
                                         .formatted(
                                                 hosts.token(),
-                                                Hosts.servers(),
+                                                hosts.servers(),
                                                 hosts.authority())));
         SteadyLoad load = new SteadyLoad(perSecond);
         load.start(number -> {

@@ -5,7 +5,6 @@ import io.ridgeline.benchmarks.faults.SteadyLoad.Summary;
 import io.ridgeline.benchmarks.process.Processes;
 import io.ridgeline.client.RidgelineClient;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.LocalTime;
@@ -93,7 +92,7 @@ public final class FaultTable implements Callable<Integer> {
             System.err.println("--rate must be from 1 to " + RATE_MAX);
             return 2;
         }
-        Path work = Files.createTempDirectory(checkout.resolve("benchmarks/target"), "faults");
+        Path work = Hosts.createWorkFolder(checkout);
         Hosts hosts = new Hosts(checkout, work);
         hosts.closeAtExit(() -> hasDetails);
         hosts.start(Duration.ofMillis(roundTripMillis), redirects);

@@ -4,7 +4,6 @@ import io.ridgeline.admin.Admin;
 import io.ridgeline.benchmarks.process.Processes;
 import io.ridgeline.client.RidgelineClient;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -57,7 +56,7 @@ public final class FullLoadCheck implements Callable<Integer> {
             System.err.println("--minutes must be at least 1");
             return 2;
         }
-        Path work = Files.createTempDirectory(checkout.resolve("benchmarks/target"), "full-load");
+        Path work = Hosts.createWorkFolder(checkout);
         Hosts hosts = new Hosts(checkout, work);
         hosts.closeAtExit(() -> !hasPassed);
         hosts.start(Duration.ZERO, false);

@@ -9,39 +9,117 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /// A cluster as `ridgeline cluster init` sets it up, with one node on each host of a [Network].
 final class Hosts {
     private final Path checkout;
     private final Path work;
+    private final List<String> zones;
+    private final List<Integer> hosts;
     private final Network network = new Network();
     private final Map<Integer, ChildProcess> nodes = new ConcurrentHashMap<>();
 
     private boolean isClosed;
 
+    /// Three hosts without zones.
     Hosts(Path checkout, Path work) {
-        this.checkout = checkout;
-        this.work = work;
+        this(checkout, work, List.of("", "", ""));
     }
 
-    /// @param roundTrip between two of the three hosts
+    /// @param zones the zone of each host
+    Hosts(Path checkout, Path work, List<String> zones) {
+        this.checkout = checkout;
+        this.work = work;
+        this.zones = zones;
+        this.hosts = IntStream.rangeClosed(1, zones.size()).boxed().toList();
+    }
+
+    /// {@return a new folder on the disk of a checkout, whose benchmarks need not be built}
+    static Path createWorkFolder(Path checkout) throws IOException {
+        return Files.createTempDirectory(
+                Files.createDirectories(checkout.resolve("benchmarks/target")), "hosts");
+    }
+
+    /// @param roundTrip between any two hosts
     /// @param redirects whether sick nodes redirect KurrentDB's client
     void start(Duration roundTrip, boolean redirects) throws IOException {
-        compile("slow-disk", "-shared");
-        network.create();
+        network.create(hosts);
         if (roundTrip.isPositive()) {
-            network.delay(compile("delay-relay", "-pie"), roundTrip);
+            network.delay(compile("delay-relay", "-pie"), roundTrip, hosts, hosts);
         }
-        String members =
-                Network.HOSTS.stream()
-                        .map(host -> "n" + host + "=" + Network.address(host))
-                        .collect(Collectors.joining(","));
+        startNodes(redirects);
+    }
+
+    /// @param home the zone of the application
+    /// @param roundTrip the distance between two zones
+    void startInRegions(String home, Function<Set<String>, Duration> roundTrip) throws IOException {
+        network.create(hosts);
+        Path relay = compile("delay-relay", "-pie");
+        SortedMap<String, List<Integer>> regions = new TreeMap<>();
+        zones.forEach(zone -> regions.put(zone, hostsIn(zone)));
+        regions.put(
+                home,
+                Stream.concat(hostsIn(home).stream(), Stream.of(Network.APPLICATION)).toList());
+        for (Map.Entry<String, List<Integer>> one : regions.entrySet()) {
+            for (Map.Entry<String, List<Integer>> other :
+                    regions.headMap(one.getKey()).entrySet()) {
+                network.delay(
+                        relay,
+                        roundTrip.apply(Set.of(one.getKey(), other.getKey())),
+                        one.getValue(),
+                        other.getValue());
+            }
+        }
+        startNodes(false);
+    }
+
+    private List<Integer> hostsIn(String zone) {
+        return hosts.stream().filter(host -> zones.get(host - 1).equals(zone)).toList();
+    }
+
+    /// Drops all packets between the hosts of a zone and the rest, the application included.
+    void cutOff(String zone) throws IOException {
+        List<Integer> others = new ArrayList<>(hosts);
+        others.removeAll(hostsIn(zone));
+        others.add(Network.APPLICATION);
+        for (int lost : hostsIn(zone)) {
+            for (int other : others) {
+                network.drop(other, lost, 100);
+                network.drop(lost, other, 100);
+            }
+        }
+    }
+
+    /// Runs a command of the CLI as `admin`.
+    void ridgeline(String... arguments) throws IOException {
+        List<String> line =
+                new ArrayList<>(
+                        List.of(
+                                "env",
+                                "RIDGELINE_SERVER=" + servers(),
+                                "RIDGELINE_CA=" + authority(),
+                                "RIDGELINE_TOKEN=" + token(),
+                                script()));
+        line.addAll(List.of(arguments));
+        Processes.run(line);
+    }
+
+    private void startNodes(boolean redirects) throws IOException {
+        compile("slow-disk", "-shared");
+        String members = hosts.stream().map(this::member).collect(Collectors.joining(","));
         Processes.run(
                 List.of(
                         script(),
@@ -51,13 +129,18 @@ final class Hosts {
                         members,
                         "-Dridgeline.kurrentdb.redirects=" + redirects,
                         work.resolve("cluster").toString()));
-        for (int host : Network.HOSTS) {
+        for (int host : hosts) {
             slowDisk(host, Duration.ZERO);
             launch(host);
         }
-        for (int host : Network.HOSTS) {
+        for (int host : hosts) {
             awaitReady(host);
         }
+    }
+
+    private String member(int host) {
+        String zone = zones.get(host - 1);
+        return "n" + host + "=" + Network.address(host) + (zone.isEmpty() ? "" : "/" + zone);
     }
 
     private Path compile(String name, String kind) throws IOException {
@@ -108,7 +191,7 @@ final class Hosts {
     }
 
     void requireAllRunning() throws IOException {
-        for (int host : Network.HOSTS) {
+        for (int host : hosts) {
             if (!node(host).process().isAlive()) {
                 throw new IOException("n" + host + " has ended; see " + file(host, "log"));
             }
@@ -139,13 +222,13 @@ final class Hosts {
     /// Ends all faults.
     void heal() throws IOException {
         network.heal();
-        for (int host : Network.HOSTS) {
+        for (int host : hosts) {
             slowDisk(host, Duration.ZERO);
         }
     }
 
-    static String servers() {
-        return Network.HOSTS.stream()
+    String servers() {
+        return hosts.stream()
                 .map(host -> Network.address(host) + ":8080")
                 .collect(Collectors.joining(","));
     }

@@ -6,31 +6,32 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 
-/// Three hosts as network namespaces, on a bridge in the namespace of this process. None of them
-/// has a route to anywhere else.
+/// Hosts as network namespaces, on a bridge in the namespace of this process. None of them has a
+/// route to anywhere else.
 final class Network implements AutoCloseable {
+    /// The hosts of a cluster of three.
     static final List<Integer> HOSTS = List.of(1, 2, 3);
 
     /// The number of the host of the application, which is this process.
     static final int APPLICATION = 100;
 
     private final List<Integer> created = new ArrayList<>();
-    private @Nullable Process relay;
+    private final List<Process> relays = new ArrayList<>();
 
     static String address(int host) {
         return "10.53.0." + host;
     }
 
-    void create() throws IOException {
+    void create(List<Integer> hosts) throws IOException {
         if (Processes.run(List.of("ip", "-oneline", "address")).contains("scope global")) {
             throw new IOException("needs a network namespace of its own; use benchmarks/run");
         }
         ip(APPLICATION, "link set lo up");
         ip(APPLICATION, "link add switch up type bridge");
         ip(APPLICATION, "address add %s/24 dev switch".formatted(address(APPLICATION)));
-        for (int host : HOSTS) {
+        for (int host : hosts) {
             ip(APPLICATION, "netns add " + namespace(host));
             created.add(host);
             ip(
@@ -43,24 +44,31 @@ final class Network implements AutoCloseable {
         }
     }
 
-    /// Routes the packets between the three hosts through `delay-relay`.
-    void delay(Path program, Duration roundTrip) throws IOException {
+    /// Routes the packets between two groups of hosts through `delay-relay`. The groups may be the
+    /// same.
+    void delay(Path program, Duration roundTrip, List<Integer> these, List<Integer> those)
+            throws IOException {
+        List<Integer> all = Stream.concat(these.stream(), those.stream()).distinct().toList();
+        String device = "far" + relays.size() + "-";
         List<String> command =
                 new ArrayList<>(List.of(program.toString(), "" + roundTrip.toNanos() / 2_000));
-        HOSTS.forEach(host -> command.add("far" + host));
-        Process started = Processes.startPiped(command);
-        relay = started;
-        if (started.inputReader().readLine() == null) {
+        all.forEach(host -> command.add(device + host));
+        relays.add(Processes.startPiped(command));
+        if (relays.getLast().inputReader().readLine() == null) {
             throw new IOException("the relay cannot create its TUN devices");
         }
-        for (int host : HOSTS) {
-            ip(APPLICATION, "link set far%d netns %s".formatted(host, namespace(host)));
-            ip(host, "link set far%d up".formatted(host));
-            for (int peer : othersThan(host)) {
-                ip(
-                        host,
-                        "route add %s dev far%d src %s"
-                                .formatted(address(peer), host, address(host)));
+        for (int host : all) {
+            if (host != APPLICATION) {
+                ip(APPLICATION, "link set %s%d netns %s".formatted(device, host, namespace(host)));
+            }
+            ip(host, "link set %s%d up".formatted(device, host));
+            for (int peer : these.contains(host) ? those : these) {
+                if (peer != host) {
+                    ip(
+                            host,
+                            "route add %s dev %s%d src %s"
+                                    .formatted(address(peer), device, host, address(host)));
+                }
             }
         }
     }
@@ -80,7 +88,7 @@ final class Network implements AutoCloseable {
 
     void heal() throws IOException {
         nft(APPLICATION, "flush ruleset");
-        for (int host : HOSTS) {
+        for (int host : created) {
             nft(host, "flush ruleset");
         }
     }
@@ -109,9 +117,7 @@ final class Network implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        if (relay != null) {
-            Processes.stop(relay);
-        }
+        relays.forEach(Processes::stop);
         while (!created.isEmpty()) {
             ip(APPLICATION, "netns delete " + namespace(created.removeLast()));
         }

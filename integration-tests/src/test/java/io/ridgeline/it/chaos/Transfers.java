@@ -34,6 +34,8 @@ import org.awaitility.Awaitility;
 /// Whenever two linearizable reads of a group in a row find the same versions, its balances must
 /// add up. So must those of a subscriber to whole transactions, and all balances at the end.
 final class Transfers implements AutoCloseable {
+    static final String PREFIX = "account-";
+
     private static final int GROUP_SIZE = 4;
     private static final int GROUPS = 1_000_000 / GROUP_SIZE;
 
@@ -66,6 +68,7 @@ final class Transfers implements AutoCloseable {
         subscription =
                 clients.getFirst()
                         .subscribe(Source.all())
+                        .streamPrefix(PREFIX)
                         .start(
                                 WholeTransactions.resume(
                                                 clients.getFirst(),
@@ -103,7 +106,7 @@ final class Transfers implements AutoCloseable {
     }
 
     private static Account read(RidgelineClient client, int group, int member) {
-        String name = "account-" + (group * GROUP_SIZE + member % GROUP_SIZE);
+        String name = PREFIX + (group * GROUP_SIZE + member % GROUP_SIZE);
         List<RecordedEvent> events =
                 client.read(Source.stream(name)).linearizable().stream().toList();
         Account account = new Account(name, events.size() - 1L, OPENING_BALANCE + sum(events));
@@ -154,6 +157,16 @@ final class Transfers implements AutoCloseable {
         }
     }
 
+    /// Waits until further transfers are acknowledged.
+    void awaitMore() {
+        int before = acknowledged.size();
+        Awaitility.await("further transfers")
+                .atMost(PATIENCE)
+                .until(() ->
+                        acknowledged.size() >= before + MEANINGFUL_COUNT
+                                || tasks.stream().anyMatch(Future::isDone));
+    }
+
     /// Stops the transfers after the last fault, and checks the totals.
     void finish() throws Exception {
         Awaitility.await("enough transfers and audits")
@@ -167,7 +180,8 @@ final class Transfers implements AutoCloseable {
         }
         RidgelineClient client = clients.getFirst();
         // Such a read also waits for all locks.
-        List<RecordedEvent> all = client.read(Source.all()).linearizable().stream().toList();
+        List<RecordedEvent> all =
+                client.read(Source.all()).streamPrefix(PREFIX).linearizable().stream().toList();
         assertThat(sum(all)).isZero();
         assertThat(all.stream().map(RecordedEvent::id).sorted().toList())
                 .isEqualTo(acknowledged.stream().sorted().toList());

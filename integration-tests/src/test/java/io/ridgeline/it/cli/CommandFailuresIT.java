@@ -81,6 +81,7 @@ class CommandFailuresIT {
                     entry("partition quorum", "--all --write 1"),
                     entry("partition recover", "--all"),
                     entry("partition rejoin", "--all"),
+                    entry("partition return", "--all --node n1"),
                     entry("partition transfer", "0"),
                     entry("partition verify", "--all"),
                     entry("process retry", "--all"),

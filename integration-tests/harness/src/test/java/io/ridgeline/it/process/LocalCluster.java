@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -54,6 +55,7 @@ public final class LocalCluster implements AutoCloseable {
         final int port = FreePorts.tcp();
         final int clusterPort = FreePorts.tcp();
         final int gossipPort = FreePorts.udp();
+        String zone = "";
         Node.Launcher launcher;
         @Nullable NodeRun launched;
         volatile @Nullable Node node;
@@ -116,7 +118,16 @@ public final class LocalCluster implements AutoCloseable {
     /// @param launcher adds settings for all nodes
     public static LocalCluster of(
             Path folder, int nodes, Links links, UnaryOperator<Node.Launcher> launcher) {
-        LocalCluster cluster = new LocalCluster(folder, nodes);
+        return inZones(folder, Collections.nCopies(nodes, ""), links, launcher);
+    }
+
+    /// {@return a cluster in an empty directory, whose nodes are not started yet}
+    ///
+    /// @param zones the zone of each node; empty for none
+    public static LocalCluster inZones(
+            Path folder, List<String> zones, Links links, UnaryOperator<Node.Launcher> launcher) {
+        LocalCluster cluster = new LocalCluster(folder, zones.size());
+        cluster.members.forEach(member -> member.zone = zones.get(cluster.number(member) - 1));
         for (Member member : cluster.members) {
             String list = cluster.memberList(member, links);
             member.launcher =
@@ -186,8 +197,8 @@ public final class LocalCluster implements AutoCloseable {
                             : links.port(number(reader), number(member), member.clusterPort);
             hasProxies |= port != member.clusterPort;
             parts.add(
-                    "%s=/ip4/127.0.0.1/tcp/%d/p2p/%s"
-                            .formatted(member.name, port, identity(member)));
+                    "%s=/ip4/127.0.0.1/tcp/%d/p2p/%s".formatted(member.name, port, identity(member))
+                            + (member.zone.isEmpty() ? "" : ";zone=" + member.zone));
         }
         return String.join(",", parts);
     }
