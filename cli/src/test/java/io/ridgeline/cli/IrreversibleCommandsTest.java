@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine.Model.CommandSpec;
 
-/// Every command that cannot be undone has a dry run, and asks (decision 91). A new command fails
+/// Every command that cannot be undone has a dry run, and asks (decision 98). A new command fails
 /// here until it is in one of the lists.
 class IrreversibleCommandsTest {
     /// They delete or hide data, end tokens, or close the way back.

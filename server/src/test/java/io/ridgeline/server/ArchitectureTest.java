@@ -228,7 +228,7 @@ class ArchitectureTest {
                     .whereLayer("console")
                     .mayNotBeAccessedByAnyLayer();
 
-    /// Only the console is a client of its cluster (decision 28). Other fronts have the `Store`.
+    /// Only the console is a client of its cluster (decision 26). Other fronts have the `Store`.
     @ArchTest
     static final ArchRule aNodeDoesNotCallItselfThroughAClient =
             noClasses()
@@ -241,7 +241,7 @@ class ArchitectureTest {
                     .dependOnClassesThat()
                     .haveFullyQualifiedName("io.ridgeline.client.RidgelineClient");
 
-    /// The storage's reader cannot tell a log that is being rebuilt from a short one (decision 61).
+    /// The storage's reader cannot tell a log that is being rebuilt from a short one (decision 62).
     @ArchTest
     static final ArchRule featuresReadLogsOnlyAsConfirmedLogs =
             noClasses()

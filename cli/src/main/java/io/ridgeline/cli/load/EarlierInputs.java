@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Compares the beginning of an input with the events that earlier inputs have left in its first
-/// streams, to tell whether it is one of them (decision 87).
+/// streams, to tell whether it is one of them (decision 70).
 final class EarlierInputs {
     private static final int STREAMS_MAX = 64;
     private static final int DERIVED_ID_VERSION = 8;

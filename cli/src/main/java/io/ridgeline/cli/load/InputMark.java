@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.UUID;
 
 /// The last 40 bits of a derived id, which tell the input that its event came from. The other bits
-/// stand for the content, so equal events of two inputs are found by their ids alone (decision 87).
+/// stand for the content, so equal events of two inputs are found by their ids alone (decision 70).
 /// Stored ids depend on this class, so its results must never change.
 record InputMark(long bits) {
     /// Leaves ids as they are. Releases up to 0.5 marked no ids.

@@ -27,8 +27,7 @@ class NearNodeTest {
             try (Subscription _ =
                     client.subscribe(Source.stream("a"))
                             .start(event -> versions.add(event.version()))) {
-                await().atMost(PATIENCE)
-                        .until(() -> near.subscriptions() == 1);
+                await().atMost(PATIENCE).until(() -> near.subscriptions() == 1);
                 client.append("a").event("T", "{}").send();
 
                 await().atMost(PATIENCE).until(() -> versions.size() == 2);

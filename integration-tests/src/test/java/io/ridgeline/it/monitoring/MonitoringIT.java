@@ -177,7 +177,7 @@ class MonitoringIT {
     void aNodeReportsItsStalledDiskAndTheOthersReportTheTakeover() {
         try (SlowDisk _ = new SlowDisk(FOLDER, cluster.node(1), Duration.ofMinutes(5))) {
             // Through n2, because a direct append may block the thread of the connection (decision
-            // 7).
+            // 1).
             var _ =
                     EventStoreGrpc.newFutureStub(cluster.node(2).channel())
                             .append(Requests.append(Requests.event("stalled", "Seen", "{}")));

@@ -6,7 +6,7 @@ import java.util.List;
 /// that is derived from them. Every kind of selection clears all of them, in this order, and a
 /// feature that stores such a copy needs a constant here.
 ///
-/// The storages clear their own files and indexes (decision 55), and a scrub clears the backups.
+/// The storages clear their own files and indexes (decision 54), and a scrub clears the backups.
 enum CopyPlace {
     /// A timer that could fire behind the search, and store its tags and metadata again (J6).
     PENDING_TIMER {

@@ -1,4 +1,4 @@
-/// The ranks of events among all those of their category or type (decision 67).
+/// The ranks of events among all those of their category or type (decision 51).
 @NullMarked
 package io.ridgeline.runtime.rank;
 

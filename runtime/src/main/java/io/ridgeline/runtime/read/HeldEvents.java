@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.function.ToLongFunction;
 
 /// The events of a stream that trims have hidden from readers, and keep for consumer groups
-/// (decision 84). All methods block, and throw [io.ridgeline.runtime.refusal.RefusedException].
+/// (decision 30). All methods block, and throw [io.ridgeline.runtime.refusal.RefusedException].
 ///
 /// @param logs those that have had the stream's key, oldest first
 public record HeldEvents(StreamKey stream, List<ConfirmedLog> logs) {

@@ -44,7 +44,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// The entry point for retention: it answers the commands, and has the rules enforced (decision
-/// 52). Thread-safe; no method blocks.
+/// 30). Thread-safe; no method blocks.
 public final class RetentionService {
     private static final Duration PREVIEW_TIME_MAX = Duration.ofSeconds(5);
 

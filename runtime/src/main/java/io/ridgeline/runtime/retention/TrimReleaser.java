@@ -24,7 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jboss.logging.Logger;
 
-/// Frees the events of held trims once no consumer group needs them (decision 84). Each node does
+/// Frees the events of held trims once no consumer group needs them (decision 30). Each node does
 /// this for the partitions that it coordinates. Thread-safe; no method blocks.
 ///
 /// It keeps nothing that the logs do not have. It looks at each new trim once, and passes over the

@@ -1,4 +1,4 @@
-/// The schema registry, and the validation of appended events (decision 34).
+/// The schema registry, and the validation of appended events (decision 56).
 @NullMarked
 package io.ridgeline.runtime.schema;
 

@@ -2,8 +2,7 @@ package io.ridgeline.runtime.shard;
 
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Decides whether the next sync waits for the callers that the last one has answered (decision
-/// 65).
+/// Decides whether the next sync waits for the callers that the last one has answered (decision 1).
 ///
 /// Many callers send their next append as soon as they have an answer. If a sync began at once,
 /// they would just miss it, and every append would wait for two. So on a slow disk, the shard waits

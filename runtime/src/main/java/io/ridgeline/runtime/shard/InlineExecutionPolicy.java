@@ -1,7 +1,7 @@
 package io.ridgeline.runtime.shard;
 
 /// Decides whether a calling thread may run an input itself instead of waking the shard's thread
-/// (decision 7).
+/// (decision 1).
 ///
 /// That pays off while small inputs arrive one at a time. Under load it would be harmful, since
 /// batches form only while the shard's thread is busy and inputs queue up.

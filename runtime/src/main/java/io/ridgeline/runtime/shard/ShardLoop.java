@@ -244,7 +244,7 @@ public final class ShardLoop implements Ports {
     }
 
     /// Submits an input, and runs it on the calling thread if the shard is idle and inputs have
-    /// arrived one at a time lately. That saves two thread switches (decision 7).
+    /// arrived one at a time lately. That saves two thread switches (decision 1).
     public void submitOrRun(ShardInput input) {
         if (enqueue(input)) {
             runOrWake();

@@ -10,7 +10,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.Arrays;
 import java.util.stream.Stream;
 
-/// The few elements of DER (ITU-T X.690) that certificates need (decision 38).
+/// The few elements of DER (ITU-T X.690) that certificates need (decision 4).
 final class Der {
     static final int OCTET_STRING = 0x04;
 

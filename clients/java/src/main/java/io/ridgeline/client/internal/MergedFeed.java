@@ -3,7 +3,7 @@ package io.ridgeline.client.internal;
 import org.jspecify.annotations.Nullable;
 
 /// A feed of all partitions: one call to any node, which fetches the partitions that it lacks and
-/// merges them (decision 14).
+/// merges them (decision 47).
 final class MergedFeed implements Feed {
     private final ClusterMapRefresher refresher;
     private final SingleNodeFeed messages;

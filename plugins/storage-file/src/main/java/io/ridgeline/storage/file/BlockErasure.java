@@ -21,7 +21,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Replaces the blocks of a packed segment that have erased content (decision 66).
+/// Replaces the blocks of a packed segment that have erased content (decision 23).
 ///
 /// In a settled segment, it reads only the blocks of the erased entries. The segment counts as
 /// unsettled while it is being changed, so that the work after a crash checks all of it.

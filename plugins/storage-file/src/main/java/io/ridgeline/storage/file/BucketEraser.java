@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Schedules the destruction of erased content and of dropped logs (decision 55). The bucket's
+/// Schedules the destruction of erased content and of dropped logs (decision 54). The bucket's
 /// owner submits a request, and [Maintenance] runs its [ErasureJob]. Erasures that are confirmed
 /// meanwhile share the next job.
 final class BucketEraser implements AutoCloseable {

@@ -7,8 +7,8 @@ import java.io.IOException;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
-/// Frees space in a segment that is not to be packed, and keeps its batches (decisions 23 and 32).
-/// It reads the segment twice: to measure the space to free, and to write the copy.
+/// Frees space in a segment that is not to be packed, and keeps its batches (decision 23). It reads
+/// the segment twice: to measure the space to free, and to write the copy.
 final class SegmentCompaction implements SegmentRewrite {
     private final Parts parts;
     private final BucketFolder folder;

@@ -21,10 +21,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /// Frees disk space: chooses the full segments to rewrite, one at a time. Those with dropped logs
-/// come first, then those with the most trimmed events, then old ones (decisions 23, 32 and 66).
-/// Only segments that were old when they were written precede them all, since a copy waits for
-/// them. For one thread at a time, except for [#drop], [#allowPacking], [#setAge] and the
-/// questions.
+/// come first, then those with the most trimmed events, then old ones (decision 23). Only segments
+/// that were old when they were written precede them all, since a copy waits for them. For one
+/// thread at a time, except for [#drop], [#allowPacking], [#setAge] and the questions.
 final class SegmentCompactor implements AutoCloseable {
     private static final Duration SEARCH_INTERVAL_MAX = Duration.ofMinutes(1);
 

@@ -22,7 +22,7 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// Packs a segment, or packs it anew, without dropped logs and with trimmed events purged (decision
-/// 66). A step throws [IrregularException] if the segment has to stay as it is.
+/// 23). A step throws [IrregularException] if the segment has to stay as it is.
 final class SegmentPacking implements SegmentRewrite {
     /// The entries that a step compresses. Meanwhile the index cannot be flushed.
     private static final int STEP_BYTES = 256 << 10;

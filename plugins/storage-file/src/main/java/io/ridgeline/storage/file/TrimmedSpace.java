@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Follows the trims of a bucket's logs, and estimates how many bytes a purge would free in each
-/// segment (decision 32). For one thread at a time, except where noted.
+/// segment (decision 23). For one thread at a time, except where noted.
 ///
 /// The estimates only select segments, and never decide which events are purged. If their file is
 /// lost or outdated, trims are counted again.

@@ -1,5 +1,5 @@
 /// The users that commands manage for the whole cluster, and their exchange between nodes (decision
-/// 37).
+/// 21).
 @NullMarked
 package io.ridgeline.runtime.access.users;
 

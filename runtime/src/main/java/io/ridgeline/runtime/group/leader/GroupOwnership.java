@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/// The leader's rules for the owners and grants of groups (decision 90). Methods throw
+/// The leader's rules for the owners and grants of groups (decision 48). Methods throw
 /// [RefusedException].
 record GroupOwnership(NodeContext context, Requester requester) {
     /// Limits the leader's memory for the names of all groups to a few MiB.

@@ -31,7 +31,7 @@ import java.util.function.Function;
 ///
 /// A storage answers from the entries that it has, so a log that is being rebuilt looks empty or
 /// short. Each query here returns a complete result, or throws [RefusedException]: if the replica
-/// is not readable, was recovered, or has lost entries up to the index (decision 61).
+/// is not readable, was recovered, or has lost entries up to the index (decision 62).
 ///
 /// The queries are those of [LogReader]. They may block, and throw `StorageException`. Thread-safe.
 public record ConfirmedLog(Partition partition, int history, long lastIndex) {

@@ -9,7 +9,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Removes the traces of erased entries and of dropped logs from the sorted runs of a bucket
-/// (decision 55). The segments must be sanitized already, and the erased entries flushed. Only for
+/// (decision 54). The segments must be sanitized already, and the erased entries flushed. Only for
 /// the thread that may use the [IndexCompactor].
 public final class IndexEraser implements AutoCloseable {
     /// Replaces a file of a run that is in use.

@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// The compressed form of several similar entries, which [DeltaEncoder] writes (decision 66).
+/// The compressed form of several similar entries, which [DeltaEncoder] writes (decision 23).
 ///
 /// It is a variant of LZ77 without entropy coding, so no tables have to be built to read it. Most
 /// instructions copy from the *reference*: the content at the distance of the last jump, which is

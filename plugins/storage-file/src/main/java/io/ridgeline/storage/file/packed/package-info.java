@@ -1,5 +1,5 @@
 /// The file format of packed segments: entries in small compressed blocks, each of which can be
-/// replaced by itself (decision 66).
+/// replaced by itself (decision 23).
 @NullMarked
 package io.ridgeline.storage.file.packed;
 

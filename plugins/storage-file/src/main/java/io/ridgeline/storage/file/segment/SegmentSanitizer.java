@@ -14,7 +14,7 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// Copies a segment piece by piece, without erased content and without checksums of it (decision
-/// 55). All records that remain keep their offsets. Not thread-safe.
+/// 54). All records that remain keep their offsets. Not thread-safe.
 ///
 /// Unlike an [EntryEraser], it also changes damaged batches. They stay damaged, and a [LogScan]
 /// saves the same records from them as before, but their unreadable bytes become zeros.

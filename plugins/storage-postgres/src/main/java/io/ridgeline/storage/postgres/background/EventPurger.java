@@ -21,7 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// Purges the trimmed events of a bucket in the background (decision 32). Belongs to the owner of
+/// Purges the trimmed events of a bucket in the background (decision 23). Belongs to the owner of
 /// the bucket.
 ///
 /// The table `trimmed_stream` is the queue. A trim enters it in the transaction that saves it as

@@ -21,7 +21,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
 
-/// Destroys the erased content of one log in short transactions (decision 55). The events of all
+/// Destroys the erased content of one log in short transactions (decision 54). The events of all
 /// entries up to the last erasure must be in the table `event`, so that nothing writes them again.
 ///
 /// The progress is in the row of `trimmed_stream` that belongs to the stream of the erasures. Each

@@ -16,7 +16,7 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /// A copy of a bucket's number of syncs in the data folder, with which the next process finds out
-/// whether the database has lost commits (decision 40). Thread-safe.
+/// whether the database has lost commits (decision 20). Thread-safe.
 ///
 /// It is written after each commit and before its acknowledgement, but without an fsync. So it is
 /// always a lower bound, and exact unless the machine has crashed or the file is a copy.

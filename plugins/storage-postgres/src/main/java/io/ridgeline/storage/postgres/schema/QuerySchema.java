@@ -13,8 +13,8 @@ import org.flywaydb.core.api.callback.Callback;
 import org.flywaydb.core.api.callback.Context;
 import org.flywaydb.core.api.callback.Event;
 
-/// The indexes, tables, triggers and the view for searches, trims and erasures (decisions 32 and
-/// 55).
+/// The indexes, tables, triggers and the view for searches, trims and erasures (decisions 2 and
+/// 54).
 ///
 /// They have a version of their own, in the table `query_version`, since the previous release would
 /// refuse a new version of the [Schema]. So each script must leave a database in which that release
