@@ -3,7 +3,9 @@ package io.ridgeline.admin;
 import io.ridgeline.admin.json.JsonFields;
 import io.ridgeline.client.ErrorCode;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -134,8 +136,11 @@ public record Recovery(RecoveryPlan plan, boolean dryRun) implements OperationRe
     }
 
     private static List<String> describe(SortedMap<Integer, String> reasons) {
-        return reasons.entrySet().stream()
-                .map(each -> PartitionNumbers.name(each.getKey()) + ": " + each.getValue())
+        Map<String, List<Integer>> byReason = new LinkedHashMap<>();
+        reasons.forEach((partition, reason) ->
+                byReason.computeIfAbsent(reason, any -> new ArrayList<>()).add(partition));
+        return byReason.entrySet().stream()
+                .map(each -> PartitionNumbers.format(each.getValue()) + ": " + each.getKey())
                 .toList();
     }
 

@@ -118,21 +118,26 @@ public final class RepairCalls {
     /// Continues a partition with the replica on this node, alone or with the other survivors.
     public CompletableFuture<RecoverPartitionResponse> recover(RecoverPartitionRequest request) {
         Partition partition = commands.ownReplica(request.getPartition(), request.getNode());
+        if (request.getWithoutLoss()) {
+            return commands.execute(
+                    partition,
+                    reply ->
+                            new AdminCommand.RecoverWithoutLoss(
+                                    partition.id(), request.getDryRun(), reply),
+                    RecoverPartitionResponse.getDefaultInstance());
+        }
         LogPosition end = position(request.getExpectedEnd());
         String reason = reason(request.getReason());
         return commands.execute(
                 partition,
                 reply ->
-                        request.getWithoutLoss()
-                                ? new AdminCommand.RecoverWithoutLoss(
-                                        partition.id(), request.getDryRun(), reply)
-                                : new AdminCommand.Recover(
-                                        partition.id(),
-                                        end,
-                                        commands.context().wallClock().millis(),
-                                        reason,
-                                        request.getDryRun(),
-                                        reply),
+                        new AdminCommand.Recover(
+                                partition.id(),
+                                end,
+                                commands.context().wallClock().millis(),
+                                reason,
+                                request.getDryRun(),
+                                reply),
                 RecoverPartitionResponse.getDefaultInstance());
     }
 
