@@ -113,6 +113,7 @@
         <include>SECURITY.md</include>
         <!-- The interfaces, from which users generate clients. -->
         <include>api/src/main/proto/**</include>
+        <include>api/grpc-service-config.json</include>
         <include>fronts/http/src/main/resources/io/ridgeline/http/openapi.json</include>
         <include>integration-tests/src/test/resources/kurrentdb-errors.yaml</include>
       </includes>

@@ -119,7 +119,10 @@ class ArchiveIT {
     void theExamplesComeWithoutBuildOutput() {
         assertThat(files)
                 .map(Path::toString)
-                .contains("examples/spring-cart/pom.xml", "examples/typescript/.npmrc")
+                .contains(
+                        "examples/spring-cart/pom.xml",
+                        "examples/typescript/.npmrc",
+                        "api/grpc-service-config.json")
                 .noneMatch(file -> file.matches(".*/(target|node_modules|output)/.*"));
     }
 
