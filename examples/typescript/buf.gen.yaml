@@ -1,7 +1,11 @@
 version: v2
 inputs:
   - directory: ../../api/src/main/proto
+    paths:
+      - ../../api/src/main/proto/ridgeline/v1/event_store.proto
+      - ../../api/src/main/proto/ridgeline/v1/groups.proto
 plugins:
-  - local: protoc-gen-es
+  - local: protoc-gen-ts_proto
     out: target
-    opt: [target=ts, import_extension=js]
+    # Ordinals need all 64 bits, so they must not become a number.
+    opt: [outputServices=grpc-js, forceLong=bigint, importSuffix=.js, esModuleInterop=true]
