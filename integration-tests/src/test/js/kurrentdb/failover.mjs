@@ -1,33 +1,37 @@
-// Appends the numbers from 0 to the stream "node" until SIGTERM. After an error, it repeats the same event.
-// Prints the port of the node that it has chosen, and then the number of acknowledged events after each append.
 import { setTimeout } from 'node:timers/promises';
-import { DeadlineExceededError, KurrentDBClient, UnavailableError, jsonEvent } from '@kurrent/kurrentdb-client';
+import { CancelledError, DeadlineExceededError, KurrentDBClient, NotLeaderError, UnavailableError } from '@kurrent/kurrentdb-client';
 
-const connect = () => KurrentDBClient.connectionString(process.argv[2]);
-const client = connect();
-let reader = connect();
-console.log((await client.getChannel()).getTarget().split(':').at(-1));
+const TEMPORARY = [UnavailableError, DeadlineExceededError, CancelledError, NotLeaderError];
+const GRPC_UNAVAILABLE = 14;
 
-let isStopped = false;
-process.on('SIGTERM', () => (isStopped = true));
+/** @param {unknown} error */
+const isTemporary = (error) =>
+  TEMPORARY.some((kind) => error instanceof kind) || (error instanceof Error && 'code' in error && error.code === GRPC_UNAVAILABLE);
 
-let count = 0;
-while (!isStopped) {
-  const event = jsonEvent({ type: 'Counted', data: count });
+/** @type {<T>(action: () => Promise<T>, patienceMs?: number) => Promise<T>} */
+export const retry = async (action, patienceMs = 60_000) => {
+  const deadline = Date.now() + patienceMs;
   for (;;) {
     try {
-      await client.appendToStream('node', event);
-      for await (const last of reader.readStream('node', { fromRevision: BigInt(count) })) {
-        if (last.event.id !== event.id) throw new Error(`revision ${last.event.revision} is not event ${count}`);
-      }
-      break;
+      return await action();
     } catch (error) {
-      if (!(error instanceof UnavailableError || error instanceof DeadlineExceededError)) throw error;
-      // The client reads through the Rust client, which never leaves the node that it has chosen.
-      reader = connect();
-      await setTimeout(50);
+      if (!isTemporary(error) || Date.now() > deadline) throw error;
     }
+    await setTimeout(500);
   }
-  console.log(++count);
-}
-await client.dispose();
+};
+
+/**
+ * Returns a `retry` for readStream and readAll, which replaces its client, since they never leave a failed node.
+ * @type {(connectionString: string) => <T>(read: (client: KurrentDBClient) => Promise<T>) => Promise<T>}
+ */
+export const reader = (connectionString) => {
+  let client = KurrentDBClient.connectionString(connectionString);
+  return (read) => {
+    let attempts = 0;
+    return retry(() => {
+      if (attempts++ > 0) client = KurrentDBClient.connectionString(connectionString);
+      return read(client);
+    });
+  };
+};

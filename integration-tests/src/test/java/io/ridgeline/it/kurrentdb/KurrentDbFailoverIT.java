@@ -82,7 +82,7 @@ class KurrentDbFailoverIT {
                     Command.of(
                                     scripts,
                                     "node",
-                                    "failover.mjs",
+                                    "count.mjs",
                                     "kurrentdb://" + cluster.addresses() + OPTIONS)
                             .start()) {
                 cluster.logOnFailure(() -> killTheChosenNode(cluster, nodeJs));

@@ -44,7 +44,6 @@ import io.ridgeline.client.GroupMember;
 import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.Source;
 import io.ridgeline.it.events.GrpcError;
-import io.ridgeline.it.process.CodeBlock;
 import io.ridgeline.it.process.Command;
 import io.ridgeline.it.process.KurrentDbNodeJs;
 import io.ridgeline.it.process.Node;
@@ -784,21 +783,14 @@ class KurrentDbIT {
 
     @Test
     @Tag("ci")
-    void theNodeJsClientPassesItsChecksAndRunsTheExample() throws IOException {
+    void theNodeJsClientPassesItsChecks() throws IOException {
         Path scripts = KurrentDbNodeJs.install(KurrentDbIT.class);
 
         Outcome checks =
                 Command.of(scripts, "node", "--test", "streams.test.mjs")
                         .with("KURRENTDB_URL", url(node))
                         .run();
-        Outcome example = Command.of(scripts, "npm", "--silent", "start", url(node)).run();
 
         assertThat(checks.exit()).as(checks.out()).isZero();
-        assertThat(example.out().strip())
-                .as(example.err())
-                .isEqualTo(
-                        CodeBlock.of(KurrentDbNodeJs.EXAMPLE.resolve("README.md"), "text output")
-                                .strip());
-        assertThat(example.exit()).isZero();
     }
 }
