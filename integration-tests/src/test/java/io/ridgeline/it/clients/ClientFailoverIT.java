@@ -57,7 +57,7 @@ class ClientFailoverIT {
     @Test
     void noCommandFailsAndNoEventIsDoubledOrMissed() throws IOException {
         TestEnvironment.assumeInstalled("go");
-        Path tools = TestEnvironment.toolOrSkip("python", "protoc").getParent();
+        Path protoc = TestEnvironment.toolOrSkip("python", "protoc");
         Path nodeJs = KurrentDbNodeJs.install(ClientFailoverIT.class);
         String prepare = ROOT.resolve(".ci/prepare-kurrentdb-clients").toString();
         Outcome prepared = Command.of(folder, prepare, "python", "go").run(BUILD_PATIENCE);
@@ -67,7 +67,7 @@ class ClientFailoverIT {
                 LocalCluster.of(TestEnvironment.folder(ClientFailoverIT.class, "cluster"), 3)) {
             cluster.start();
             for (String language : List.of("python", "typescript", "go")) {
-                startExample(language, tools, cluster);
+                startExample(language, protoc, cluster);
             }
             startKurrentDbClients(nodeJs, cluster);
             cluster.logOnFailure(() -> {
@@ -79,8 +79,8 @@ class ClientFailoverIT {
         }
     }
 
-    /// Runs the commands of an example's README.
-    private void startExample(String language, Path tools, LocalCluster cluster) {
+    /// Runs the commands of an example's README, with the Python that is beside `protoc`.
+    private void startExample(String language, Path protoc, LocalCluster cluster) {
         Path sources = ROOT.resolve("examples").resolve(language);
         String commands =
                 CodeBlock.of(sources.resolve("README.md"), "sh run")
@@ -88,7 +88,7 @@ class ClientFailoverIT {
         // The files with the output must not end up among the sources.
         Command command =
                 Command.bash(folder, "cd \"$1\"\n" + commands, sources.toString())
-                        .with("PATH", tools + ":" + System.getenv("PATH"));
+                        .with("PATH", protoc.getParent() + ":" + System.getenv("PATH"));
         programs.add(new Program("seats-" + language, true, command.start()));
     }
 
