@@ -17,8 +17,8 @@ from ridgeline.v1.groups_pb2_grpc import ConsumerGroupsStub
 log = logging.getLogger(__name__)
 
 PATIENCE_SECONDS = 60
-# A lost connection can also show as CANCELLED or UNKNOWN. ABORTED tells a member to join again.
-TEMPORARY = {"UNAVAILABLE", "DEADLINE_EXCEEDED", "RESOURCE_EXHAUSTED", "ABORTED", "CANCELLED", "UNKNOWN"}
+# A lost connection can also show as CANCELLED, UNKNOWN or INTERNAL. ABORTED tells a member to join again.
+TEMPORARY = {"UNAVAILABLE", "DEADLINE_EXCEEDED", "RESOURCE_EXHAUSTED", "ABORTED", "CANCELLED", "UNKNOWN", "INTERNAL"}
 
 
 class Ridgeline:

@@ -6,8 +6,8 @@ import * as pb from './target/ridgeline/v1/event_store.js';
 import * as groups from './target/ridgeline/v1/groups.js';
 
 const PATIENCE_MS = 60_000;
-// A lost connection can also show as CANCELLED or UNKNOWN. ABORTED tells a member to join again.
-const TEMPORARY = ['UNAVAILABLE', 'DEADLINE_EXCEEDED', 'RESOURCE_EXHAUSTED', 'ABORTED', 'CANCELLED', 'UNKNOWN'];
+// A lost connection can also show as CANCELLED, UNKNOWN or INTERNAL. ABORTED tells a member to join again.
+const TEMPORARY = ['UNAVAILABLE', 'DEADLINE_EXCEEDED', 'RESOURCE_EXHAUSTED', 'ABORTED', 'CANCELLED', 'UNKNOWN', 'INTERNAL'];
 
 type Awaitable<T> = T | Promise<T>;
 type Decide = (history: pb.RecordedEvent[]) => Awaitable<Partial<pb.NewEvent>[]>;

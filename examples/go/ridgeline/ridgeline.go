@@ -17,8 +17,8 @@ import (
 	"google.golang.org/grpc/status"
 )
 
-// A lost connection can also show as Canceled or Unknown. Aborted tells a member to join again.
-var temporary = []codes.Code{codes.Unavailable, codes.DeadlineExceeded, codes.ResourceExhausted, codes.Aborted, codes.Canceled, codes.Unknown}
+// A lost connection can also show as Canceled, Unknown or Internal. Aborted tells a member to join again.
+var temporary = []codes.Code{codes.Unavailable, codes.DeadlineExceeded, codes.ResourceExhausted, codes.Aborted, codes.Canceled, codes.Unknown, codes.Internal}
 
 // Connect returns a connection to all nodes of a cluster. The options must include transport credentials.
 func Connect(target, serviceConfig string, options ...grpc.DialOption) (*grpc.ClientConn, error) {
