@@ -32,6 +32,7 @@ class Ridgeline:
             ("grpc.http2.ping_timeout_ms", 5_000),  # Without it, gRPC waits a minute for the answer to a ping.
             ("grpc.http2.max_pings_without_data", 0),
             ("grpc.max_reconnect_backoff_ms", 2_000),
+            ("grpc.max_receive_message_length", 64 << 20),
         ]
         channel = grpc.secure_channel(target, credentials, options) if credentials else grpc.insecure_channel(target, options)
         self.store = EventStoreStub(channel)

@@ -25,6 +25,7 @@ export class Ridgeline {
       'grpc.keepalive_time_ms': 10_000,
       'grpc.keepalive_timeout_ms': 5_000,
       'grpc.max_reconnect_backoff_ms': 2_000,
+      'grpc.max_receive_message_length': 64 << 20,
     });
     this.groups = new groups.ConsumerGroupsClient(target, credentials, { channelOverride: this.store.getChannel() });
   }

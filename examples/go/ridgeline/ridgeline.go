@@ -24,7 +24,7 @@ var temporary = []codes.Code{codes.Unavailable, codes.DeadlineExceeded, codes.Re
 func Connect(target, serviceConfig string, options ...grpc.DialOption) (*grpc.ClientConn, error) {
 	pings := grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: 10 * time.Second, Timeout: 5 * time.Second})
 	options = append(options, pings, grpc.WithDefaultServiceConfig(serviceConfig), grpc.WithBackoffMaxDelay(2*time.Second))
-	return grpc.NewClient(target, options...)
+	return grpc.NewClient(target, append(options, grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(64<<20)))...)
 }
 
 // Append appends a transaction once. It gives the events their ids, so you can pass the request again after an error.
@@ -128,7 +128,7 @@ func Consume(ctx context.Context, conn *grpc.ClientConn, join *pb.ConsumeRequest
 func handleBatch(batch *pb.ConsumeResponse_Batch, handle func(*pb.RecordedEvent) error) *pb.ConsumeRequest_Ack {
 	for i, event := range batch.Events {
 		if err := handle(event); err != nil {
-			message := err.Error()
+			message := string([]rune(err.Error())) // valid UTF-8
 			return &pb.ConsumeRequest_Ack{Batch: batch.Id, Generation: batch.Generation, Handled: uint32(i), Error: &message}
 		}
 	}

@@ -16,6 +16,7 @@ export const retry = async (action, patienceMs = 60_000) => {
       return await action();
     } catch (error) {
       if (!isTemporary(error) || Date.now() > deadline) throw error;
+      console.warn(`calling the store again after ${String(error)}`);
     }
     await setTimeout(500);
   }

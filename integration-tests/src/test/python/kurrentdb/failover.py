@@ -1,3 +1,4 @@
+import logging
 import time
 from collections.abc import Callable
 from typing import TypeVar
@@ -24,7 +25,8 @@ def retry(client: KurrentDBClient, action: Callable[[], T], seconds: float = 60)
                 client.reconnect(connection_id=connection)  # Does nothing if another thread has reconnected.
             connection = client.connection_id
             return action()
-        except TEMPORARY:
+        except TEMPORARY as error:
             if time.monotonic() > deadline:
                 raise
+            logging.getLogger(__name__).warning("calling the store again after %r", error)
         time.sleep(0.5)

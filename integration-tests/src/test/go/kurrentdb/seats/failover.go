@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"log/slog"
 	"slices"
 	"time"
 
@@ -21,6 +22,7 @@ func retry(ctx context.Context, action func() error) error {
 		if !isTemporary || ctx.Err() != nil {
 			return err
 		}
+		slog.Warn("calling the store again", "error", err)
 		time.Sleep(500 * time.Millisecond)
 	}
 }
