@@ -6,6 +6,7 @@ import io.ridgeline.api.v1.FinishUpgradeRequest;
 import io.ridgeline.api.v1.FinishUpgradeResponse;
 import io.ridgeline.api.v1.GetLayoutRequest;
 import io.ridgeline.api.v1.GetStatusRequest;
+import io.ridgeline.api.v1.GetStatusResponse;
 import io.ridgeline.api.v1.SkipEventRequest;
 import io.ridgeline.api.v1.TransferPartitionRequest;
 import io.ridgeline.client.ClusterCalls;
@@ -122,12 +123,17 @@ public final class Admin {
         NodeStatus first = status();
         SortedMap<String, NodeStatus> reports = new TreeMap<>();
         reports.put(first.node(), first);
-        ClusterCalls.await(
+        int systemVersion = 0;
+        for (GetStatusResponse status :
+                ClusterCalls.await(
                         calls.askAll(
                                 AdminGrpc.getGetStatusMethod(),
-                                GetStatusRequest.getDefaultInstance()))
-                .forEach(status -> reports.put(status.getNode(), NodeStatus.of(status)));
-        return UpgradeStatus.of(List.copyOf(reports.values()), calls.partitions());
+                                GetStatusRequest.getDefaultInstance()))) {
+            reports.put(status.getNode(), NodeStatus.of(status));
+            systemVersion = Math.max(systemVersion, status.getSystemPartition().getLogVersion());
+        }
+        return UpgradeStatus.of(List.copyOf(reports.values()), calls.partitions())
+                .withSystemPartition(systemVersion);
     }
 
     /// Makes another node the coordinator of a partition. Writes wait for a moment, but none fails.
@@ -262,8 +268,8 @@ public final class Admin {
     ///   logs use the newest version
     public SortedMap<Integer, RidgelineException> finishUpgrade() {
         SortedMap<Integer, RidgelineException> failures = finishUpgrade(calls.partitions());
-        // A single node has no system partition.
-        return failures.isEmpty() && health().quorums(LayoutStatus.SYSTEM_PARTITION).isPresent()
+        return failures.isEmpty()
+                        && upgradeStatus().logVersions().containsKey(LayoutStatus.SYSTEM_PARTITION)
                 ? finishUpgrade(List.of(LayoutStatus.SYSTEM_PARTITION))
                 : failures;
     }

@@ -75,6 +75,18 @@ public record UpgradeStatus(
         return new UpgradeStatus(newest, nodes, logVersions);
     }
 
+    /// Lists the system partition if it is all that is left to finish.
+    ///
+    /// @param version that of its log; 0 if there is none, as on a single node
+    UpgradeStatus withSystemPartition(int version) {
+        if (version == 0 || version >= newestVersion || !isFinished()) {
+            return this;
+        }
+        SortedMap<Integer, Integer> all = new TreeMap<>(logVersions);
+        all.put(LayoutStatus.SYSTEM_PARTITION, version);
+        return new UpgradeStatus(newestVersion, nodes, all);
+    }
+
     private static String obstacle(NodeStatus.Member member, int newest) {
         if (!member.state().equals("alive")) {
             return "it is " + member.state() + "; start it, or restore its connections";
