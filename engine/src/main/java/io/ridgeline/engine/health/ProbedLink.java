@@ -10,7 +10,7 @@ final class ProbedLink {
     private static final int SILENT_AFTER_PROBES = 10;
     private static final int REPORT_EXPIRES_AFTER_PROBES = 30;
 
-    /// A node that has just started connects to its peers at different times.
+    /// A node that has just started, or was cut off, connects to its peers at different times.
     private static final int CONNECTS_WITHIN_PROBES = 80;
 
     private final TypicalDelay delay = new TypicalDelay();
@@ -20,6 +20,9 @@ final class ProbedLink {
     private int unanswered = SILENT_AFTER_PROBES;
     private long oldestUnansweredAt;
     private int missedProbes;
+
+    /// The probes since its last echo for which it was silent, and not heard elsewhere either.
+    private int absentProbes;
 
     /// The distance of the peer, which is no sickness (U2).
     private long shortestTripNanos = Long.MAX_VALUE;
@@ -43,6 +46,9 @@ final class ProbedLink {
                 isSilent() && isHeardElsewhere
                         ? Math.min(missedProbes + 1, CONNECTS_WITHIN_PROBES)
                         : 0;
+        if (isSilent() && !isHeardElsewhere) {
+            absentProbes = Math.min(absentProbes + 1, SILENT_AFTER_PROBES);
+        }
     }
 
     void onEcho(long sentAtNanos, HostLoad load, long nowNanos) {
@@ -53,6 +59,7 @@ final class ProbedLink {
         shortestTripNanos = isGone ? tripNanos : Math.min(shortestTripNanos, tripNanos);
         addTrip(tripNanos, load, nowNanos);
         unanswered = 0;
+        absentProbes = 0;
         isGone = false;
     }
 
@@ -109,7 +116,8 @@ final class ProbedLink {
     /// cause}
     boolean isBroken() {
         HostState last = report == null ? HostState.WELL : report.state();
-        return missedProbes >= (isGone ? CONNECTS_WITHIN_PROBES : 1)
+        boolean isReturning = isGone || absentProbes == SILENT_AFTER_PROBES;
+        return missedProbes >= (isReturning ? CONNECTS_WITHIN_PROBES : 1)
                 && (isGone || last != HostState.UNRESPONSIVE);
     }
 }

@@ -326,9 +326,11 @@ public final class PartitionReplica {
 
     /// Both halves of the partition were recovered (F7).
     private void fenceForRival() {
-        host.record(new EngineEvent.RivalFound(host.partition()));
-        stop(new Fenced(this), Cause.PARTITION_STOPPED);
-        recovery.onHalted("the partition was recovered on both sides; repeat the dry run");
+        if (!isStopped()) {
+            host.record(new EngineEvent.RivalFound(host.partition()));
+            stop(new Fenced(this), Cause.PARTITION_STOPPED);
+            recovery.onHalted("the partition was recovered on both sides; repeat the dry run");
+        }
     }
 
     private void onOtherHistory(Incarnation sender, PartitionMessage message, int history) {

@@ -26,6 +26,11 @@ final class ZoneScenarios {
                         new Scenario.Setup(5),
                         ZoneScenarios::distanceIsNoSickness),
                 new Scenario(
+                        "U13: the links of a zone return at different times",
+                        List.of("HEALTH_AWAITS_RETURNING_PEER"),
+                        new Scenario.Setup(3),
+                        ZoneScenarios::linksReturnInTurn),
+                new Scenario(
                         "M20: the coordinator stays in the preferred zone, and returns there",
                         List.of("PREFERRED_ZONE_COMES_FIRST", "PREFERRED_ZONE_STANDS_IN"),
                         new Scenario.Setup(5),
@@ -52,6 +57,19 @@ final class ZoneScenarios {
         SteadyWriter writer = new SteadyWriter(driver);
         writer.run(30);
         writer.requireCalm();
+    }
+
+    /// TCP backs off on each link by itself.
+    private static void linksReturnInTurn(ScenarioDriver driver) {
+        Zones zones = new Zones(driver, 1, 1, 1);
+        SteadyWriter writer = new SteadyWriter(driver);
+        zones.cutOff(2);
+        writer.run(10);
+        driver.heal(driver.node(1), driver.node(2));
+        writer.run(6);
+        driver.heal(driver.node(0), driver.node(2));
+        writer.run(10);
+        writer.requireHandovers(0, 0);
     }
 
     /// The second node of the preferred zone is the youngest of all.
