@@ -32,6 +32,7 @@ import io.ridgeline.engine.message.SyncPurpose;
 import io.ridgeline.engine.message.Takeover.PollAnswer;
 import io.ridgeline.engine.message.Takeover.PollHandover;
 import io.ridgeline.engine.message.Takeover.PollRequest;
+import io.ridgeline.engine.message.Takeover.RecoveryNotice;
 import io.ridgeline.engine.message.Takeover.TakeoverPromise;
 import io.ridgeline.engine.message.Takeover.TakeoverRefusal;
 import io.ridgeline.engine.message.Takeover.TakeoverRequest;
@@ -117,6 +118,7 @@ class PartitionReplicaTest {
                     new TakeoverPromise(header, last, last, 0),
                     new TakeoverRefusal(header, EPOCH, false),
                     new PollHandover(header),
+                    new RecoveryNotice(header, 1, EPOCH),
                     new TransferConsent(header, true),
                     new RoundRequest(header, 1),
                     new RoundAnswer(header, 1),
