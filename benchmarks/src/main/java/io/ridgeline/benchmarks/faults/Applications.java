@@ -41,8 +41,7 @@ final class Applications {
         return load;
     }
 
-    /// Runs one command with the Java client.
-    static void command(RidgelineClient client, String stream, String data) {
+    private static void command(RidgelineClient client, String stream, String data) {
         long version = -1;
         try (EventIterator events =
                 client.read(Source.stream(stream)).atLeast(Position.START).iterator()) {

@@ -190,14 +190,6 @@ final class Hosts {
         return Objects.requireNonNull(nodes.get(host));
     }
 
-    void requireAllRunning() throws IOException {
-        for (int host : hosts) {
-            if (!node(host).process().isAlive()) {
-                throw new IOException("n" + host + " has ended; see " + file(host, "log"));
-            }
-        }
-    }
-
     Network network() {
         return network;
     }
