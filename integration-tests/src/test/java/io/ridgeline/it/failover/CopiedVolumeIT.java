@@ -247,7 +247,7 @@ class CopiedVolumeIT {
                     () ->
                             assertThat(cluster.node(1).log())
                                     .contains(
-                                            "that the other nodes have lost", "#a-copy-of-a-volume")
+                                            "that the other nodes have lost", "volume-snapshot.md")
                                     .doesNotContain("internal error"));
 
             cluster.numbers().forEach(cluster::kill);

@@ -170,7 +170,7 @@ public final class LayoutService {
         if (!isHalted) {
             isHalted = true;
             String reason =
-                    "layout %d lacks splits or merges that this node has (%s); keep its data folder, and see \"Split and merge partitions\" in docs/operating/scaling.md"
+                    "layout %d lacks splits or merges that this node has (%s); keep its data folder, and see docs/reference/layout.md#a-layout-that-lacks-a-split"
                             .formatted(layout.version(), current.lineage());
             LOG.errorf("stopping all partitions: %s", reason);
             loops.forEach(loop -> loop.submit((shard, now) -> shard.halt(reason, now)));

@@ -122,7 +122,7 @@ final class EngineEventLogger {
                             "this node has acknowledged events of {} that the other nodes have lost, so"
                                     + " it stops there and keeps them; if one of them was started from"
                                     + " a copy of its volume, see"
-                                    + " docs/operating/repair.md#a-copy-of-a-volume, and otherwise"
+                                    + " docs/operating/volume-snapshot.md, and otherwise"
                                     + " please report it: "
                                     + found.getMessage());
             case EngineEvent.Violation e ->

@@ -363,7 +363,7 @@ final class NodeStartup {
                                             boolean knowsOthers = knowsOthers();
                                             if (knowsOthers) {
                                                 LOG.warn(
-                                                        "other nodes are known, but have not admitted this one, so it is not ready; check that they reach its cluster port and, if it has lost its identity, see docs/operating/cluster.md#changing-the-members-with-gossip");
+                                                        "other nodes are known, but have not admitted this one, so it is not ready; check that they reach its cluster port and, if it has lost its identity, see docs/reference/membership.md#admitting-and-locking-out-nodes");
                                             }
                                             onWaitingForFounders.accept(!knowsOthers);
                                         }
@@ -485,7 +485,7 @@ final class NodeStartup {
         if (!restored.isEmpty()) {
             bucket.sync();
             LOG.errorf(
-                    "the partitions %s have lost entries that record their state, and continue without them; check the disk, and see docs/operating/repair.md#damaged-data",
+                    "the partitions %s have lost entries that record their state, and continue without them; check the disk, and see docs/operating/damaged-data.md",
                     restored);
         }
         copyGuard.secure(

@@ -37,7 +37,7 @@ public final class StorageSyntax {
                 names = "--partitions",
                 paramLabel = "LIST|all",
                 description =
-                        "Restore the votes of these partitions, such as 7,9. First read 'Damaged data' in docs/operating/repair.md.")
+                        "Restore the votes of these partitions, such as 7,9. First read docs/operating/damaged-data.md.")
         public List<String> partitions = new ArrayList<>();
     }
 }

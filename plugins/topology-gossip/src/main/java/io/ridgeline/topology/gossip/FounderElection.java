@@ -80,7 +80,7 @@ final class FounderElection {
                             + withSelf.stream()
                                     .map(vote -> names(vote, known))
                                     .collect(Collectors.joining(" or "))
-                            + "; see \"Founding with gossip\" in docs/operating/cluster.md");
+                            + "; see docs/operating/connections.md#a-cluster-is-not-founded");
         }
         if (!withSelf.isEmpty()) {
             return joinVote(withSelf.getFirst(), known, count);
@@ -96,7 +96,7 @@ final class FounderElection {
                             ? "waiting until other nodes have founded the cluster: "
                                     + missingVotes(votes.getFirst(), known)
                             : "there are two clusters of this name with different founders; see"
-                                    + " \"Founding with gossip\" in docs/operating/cluster.md");
+                                    + " docs/operating/connections.md#a-cluster-is-not-founded");
         }
         return firstVote(self, others, alive, count, stable);
     }
@@ -129,7 +129,7 @@ final class FounderElection {
                         founder.node()
                                 + ", which votes for "
                                 + names(founder.vote(), known)
-                                + "; see \"Founding with gossip\" in docs/operating/cluster.md");
+                                + "; see docs/operating/connections.md#a-cluster-is-not-founded");
             }
         }
         return "the founders will be "
