@@ -16,8 +16,10 @@ import io.ridgeline.client.RidgelineClient;
 import io.ridgeline.client.RidgelineException;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
@@ -124,6 +126,7 @@ public final class Admin {
         SortedMap<String, NodeStatus> reports = new TreeMap<>();
         reports.put(first.node(), first);
         int systemVersion = 0;
+        Set<String> systemReplicas = new TreeSet<>();
         for (GetStatusResponse status :
                 ClusterCalls.await(
                         calls.askAll(
@@ -131,9 +134,10 @@ public final class Admin {
                                 GetStatusRequest.getDefaultInstance()))) {
             reports.put(status.getNode(), NodeStatus.of(status));
             systemVersion = Math.max(systemVersion, status.getSystemPartition().getLogVersion());
+            systemReplicas.addAll(status.getSystemPartition().getReplicasList());
         }
         return UpgradeStatus.of(List.copyOf(reports.values()), calls.partitions())
-                .withSystemPartition(systemVersion);
+                .withSystemPartition(systemVersion, systemReplicas);
     }
 
     /// Makes another node the coordinator of a partition. Writes wait for a moment, but none fails.

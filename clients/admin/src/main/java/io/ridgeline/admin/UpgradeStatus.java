@@ -78,13 +78,22 @@ public record UpgradeStatus(
     /// Lists the system partition if it is all that is left to finish.
     ///
     /// @param version that of its log; 0 if there is none, as on a single node
-    UpgradeStatus withSystemPartition(int version) {
+    /// @param replicas the nodes that hold it
+    UpgradeStatus withSystemPartition(int version, Set<String> replicas) {
         if (version == 0 || version >= newestVersion || !isFinished()) {
             return this;
         }
         SortedMap<Integer, Integer> all = new TreeMap<>(logVersions);
         all.put(LayoutStatus.SYSTEM_PARTITION, version);
-        return new UpgradeStatus(newestVersion, nodes, all);
+        List<Node> allNodes =
+                nodes.stream()
+                        .map(node -> replicas.contains(node.member().node()) ? checked(node) : node)
+                        .toList();
+        return new UpgradeStatus(newestVersion, allNodes, all);
+    }
+
+    private Node checked(Node node) {
+        return new Node(node.member(), node.release(), obstacle(node.member(), newestVersion));
     }
 
     private static String obstacle(NodeStatus.Member member, int newest) {

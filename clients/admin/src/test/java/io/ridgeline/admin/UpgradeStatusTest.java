@@ -84,6 +84,21 @@ class UpgradeStatusTest {
     }
 
     @Test
+    void theReplicasOfASystemPartitionThatWasLeftBehindBlockIt() {
+        List<NodeStatus.Member> members =
+                List.of(member("n1", "alive", 2), member("n2", "down", 2), member("n3", "down", 2));
+        NodeStatus report = report("n1", members, partition(0, 2, "n1"));
+        UpgradeStatus data = UpgradeStatus.of(List.of(report), Set.of(0));
+
+        UpgradeStatus status = data.withSystemPartition(1, Set.of("n1", "n2"));
+
+        assertThat(status.isFinished()).isFalse();
+        assertThat(obstacles(status))
+                .containsExactly("", "it is down; start it, or restore its connections", "");
+        assertThat(data.withSystemPartition(2, Set.of("n1", "n2"))).isEqualTo(data);
+    }
+
+    @Test
     void aPartitionThatNoNodeReportsIsNotFinished() {
         List<NodeStatus.Member> members =
                 List.of(member("n1", "alive", 2), member("n2", "down", 2));
