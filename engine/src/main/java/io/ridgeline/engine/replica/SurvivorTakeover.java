@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 
-/// A takeover by members that are too few for a quorum, but are part of every quorum, such as two
+/// A takeover by members that are too few for a quorum, but overlap every quorum, such as two
 /// of four (F5). Only an operator starts it, since the other members could do the same.
 ///
 /// The survivors' promises end all earlier epochs, and the best of their logs has every confirmed
