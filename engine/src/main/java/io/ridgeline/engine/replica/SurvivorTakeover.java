@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 
-/// A takeover by members that are too few for a quorum, but overlap every quorum, such as two
-/// of four (F5). Only an operator starts it, since the other members could do the same.
+/// A takeover by members that are too few for a quorum, but overlap every quorum, such as two of
+/// four (F5). Only an operator starts it, since the other members could do the same.
 ///
 /// The survivors' promises end all earlier epochs, and the best of their logs has every confirmed
 /// entry. So the history goes on. The first entry is a configuration whose quorums are all
