@@ -21,6 +21,9 @@ import java.util.stream.Collectors;
 /// different members at first may vote for different sets. Then no cluster is founded, and the log
 /// says why; nothing is lost, because nothing has been written yet.
 final class FounderElection {
+    private static final String SEE_MANUAL =
+            "; see docs/operating/connections.md#a-cluster-is-not-founded";
+
     private FounderElection() {}
 
     /// The next step of this node.
@@ -80,7 +83,7 @@ final class FounderElection {
                             + withSelf.stream()
                                     .map(vote -> names(vote, known))
                                     .collect(Collectors.joining(" or "))
-                            + "; see docs/operating/connections.md#a-cluster-is-not-founded");
+                            + SEE_MANUAL);
         }
         if (!withSelf.isEmpty()) {
             return joinVote(withSelf.getFirst(), known, count);
@@ -95,8 +98,8 @@ final class FounderElection {
                     otherClusters.isEmpty()
                             ? "waiting until other nodes have founded the cluster: "
                                     + missingVotes(votes.getFirst(), known)
-                            : "there are two clusters of this name with different founders; see"
-                                    + " docs/operating/connections.md#a-cluster-is-not-founded");
+                            : "there are two clusters of this name with different founders"
+                                    + SEE_MANUAL);
         }
         return firstVote(self, others, alive, count, stable);
     }
@@ -129,7 +132,7 @@ final class FounderElection {
                         founder.node()
                                 + ", which votes for "
                                 + names(founder.vote(), known)
-                                + "; see docs/operating/connections.md#a-cluster-is-not-founded");
+                                + SEE_MANUAL);
             }
         }
         return "the founders will be "
