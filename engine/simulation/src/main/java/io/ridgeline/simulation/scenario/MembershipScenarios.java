@@ -8,7 +8,9 @@ import io.ridgeline.engine.command.AdminCommand;
 import io.ridgeline.engine.command.AdminCommand.ChangeReplica.Action;
 import io.ridgeline.engine.command.CommandResult;
 import io.ridgeline.engine.message.FromCoordinator.ReplicateWrite;
+import io.ridgeline.engine.message.Sync.PartitionSyncRequest;
 import io.ridgeline.engine.message.Sync.PartitionSyncResponse;
+import io.ridgeline.engine.message.Takeover.TakeoverRequest;
 import io.ridgeline.engine.message.ToCoordinator.ReplicateWriteAck;
 import io.ridgeline.engine.settings.AdaptationPolicy;
 import io.ridgeline.simulation.cluster.SimNode;
@@ -37,6 +39,11 @@ final class MembershipScenarios {
                         List.of("CHANGE_NEEDS_OLD"),
                         new Scenario.Setup(4),
                         MembershipScenarios::changeWithoutOldSet),
+                new Scenario(
+                        "H3: a candidate with outdated members copies from the winner's follower",
+                        List.of("LOSER_GIVES_UP"),
+                        new Scenario.Setup(4),
+                        MembershipScenarios::outdatedCandidate),
                 new Scenario(
                         "N4: a single replica restarts while it adds a second one",
                         List.of("PROMISE_WHERE_NAMED"),
@@ -103,6 +110,28 @@ final class MembershipScenarios {
         driver.forceTakeover(b);
         driver.await("takeover", 10, () -> driver.coordinates(b));
         driver.appendAcknowledged(b);
+    }
+
+    /// B has missed its replacement by D, and both want the same epoch. B has the promise of C, but
+    /// D wins with that of A. When B copies the log of C, it has entries of that epoch.
+    private static void outdatedCandidate(ScenarioDriver driver) {
+        SimNode a = driver.startUpgraded();
+        SimNode b = driver.otherThan(a);
+        SimNode c = driver.otherThan(a, b);
+        SimNode d = driver.otherThan(a, b, c);
+        driver.move(a, b, c);
+        driver.isolate(b);
+        driver.place(a, c, d);
+        driver.await("change", 10, () -> !driver.members(a).contains(b.id()));
+        driver.appendAcknowledged(a);
+        driver.hold(b, c, PartitionSyncRequest.class, 200_000_000);
+        driver.hold(d, c, TakeoverRequest.class, FOREVER);
+        driver.heal(b, c);
+        driver.forceTakeover(b);
+        driver.forceTakeover(d);
+        driver.await("takeover", 10, () -> driver.coordinates(d));
+        driver.run(1);
+        driver.appendAcknowledged(d);
     }
 
     private static void withholdEntries(ScenarioDriver driver, SimNode from, SimNode to) {
