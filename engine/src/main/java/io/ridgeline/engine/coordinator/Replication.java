@@ -137,13 +137,12 @@ public final class Replication {
 
     /// {@return why a replica, which may be this one, is no intact and up-to-date copy}
     public Degradation degradation(NodeId node) {
-        if (node.equals(context.self())) {
-            return log.isReadable() ? Degradation.NONE : Degradation.DAMAGED;
-        }
         Progress progress = byNode.get(node);
         Memberships memberships = log.memberships();
         if (!memberships.isEmpty() && memberships.latest().isDrained(node)) {
             return Degradation.DRAINED;
+        } else if (node.equals(context.self())) {
+            return ownDegradation();
         } else if (progress == null || !detector.isInContact(node)) {
             return Degradation.SILENT;
         } else if (detector.isCopying(node) && (progress.stalled || !hasAnswered(progress))) {
@@ -159,6 +158,18 @@ public final class Replication {
         }
         boolean isUnproven = progress.probing && progress.acked == 0;
         return progress.level && !isUnproven ? Degradation.NONE : Degradation.BEHIND;
+    }
+
+    /// A replica may take over while its suspension is not confirmed yet, so a coordinator does not
+    /// always count (N9).
+    private Degradation ownDegradation() {
+        Memberships memberships = log.memberships();
+        if (!memberships.isEmpty()
+                && !log.replicas().isSole()
+                && !memberships.latest().names(context.self(), log.storageId())) {
+            return Degradation.JOINING;
+        }
+        return log.isReadable() ? Degradation.NONE : Degradation.DAMAGED;
     }
 
     /// {@return whether the running process of a replica's node has acknowledged anything}

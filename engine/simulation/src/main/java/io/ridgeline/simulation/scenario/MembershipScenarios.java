@@ -65,6 +65,16 @@ final class MembershipScenarios {
                         new Scenario.Setup(3),
                         MembershipScenarios::twoRebuilds),
                 new Scenario(
+                        "N9: a replica takes over while it is drained",
+                        List.of("SUSPENDED_COORDINATOR_IS_NO_COPY"),
+                        new Scenario.Setup(3),
+                        driver -> suspendedCoordinator(driver, Action.DRAIN)),
+                new Scenario(
+                        "N9: a replica takes over while it is to be rebuilt",
+                        List.of("SUSPENDED_COORDINATOR_IS_NO_COPY"),
+                        new Scenario.Setup(3),
+                        driver -> suspendedCoordinator(driver, Action.REBUILD)),
+                new Scenario(
                         "N9: a rebuilt replica copies at a limited rate, unless it is told to sync",
                         List.of(),
                         new Scenario.Setup(3, 0, SyncMode.BLOCKING, true),
@@ -185,12 +195,7 @@ final class MembershipScenarios {
         SimNode c = driver.otherThan(a, b);
         withholdEntries(driver, a, b);
         for (SimNode node : List.of(b, c)) {
-            CommandResult result =
-                    driver.command(
-                            a,
-                            reply ->
-                                    new AdminCommand.ChangeReplica(
-                                            PARTITION, node.id(), Action.REBUILD, false, reply));
+            CommandResult result = changeReplica(driver, a, node, Action.REBUILD);
             require(
                     node == b
                             ? result instanceof CommandResult.Done
@@ -201,6 +206,43 @@ final class MembershipScenarios {
         }
         require(driver.watermark(b) == 0, "a rebuilt replica starts empty", "it has kept its log");
         driver.appendAcknowledged(a);
+    }
+
+    /// B takes over before its suspension is confirmed, and confirms it. It must not count itself
+    /// when C is to be drained, since A alone could never confirm that.
+    private static void suspendedCoordinator(ScenarioDriver driver, Action action) {
+        SimNode a = driver.startUpgraded();
+        SimNode b = driver.otherThan(a);
+        SimNode c = driver.otherThan(a, b);
+        driver.hold(null, a, ReplicateWriteAck.class, FOREVER);
+        driver.cluster()
+                .command(
+                        a,
+                        new AdminCommand.ChangeReplica(PARTITION, b.id(), action, false, _ -> {}));
+        driver.run(0.05);
+        driver.forceTakeover(b);
+        driver.await("takeover", 10, () -> driver.coordinates(b));
+        driver.endHolds();
+        driver.await("confirmed suspension", 10, () -> !driver.isVoter(b));
+        driver.run(0.01);
+        CommandResult result = changeReplica(driver, b, c, Action.DRAIN);
+        require(
+                result instanceof CommandResult.Refused refused
+                        && refused.kind() == CommandResult.Refused.Kind.REPLICAS_UNAVAILABLE,
+                "a quorum of intact copies remains",
+                c.id() + ": " + result);
+        driver.await("transfer", 10, () -> driver.coordinates(a) || driver.coordinates(c));
+        SimNode next = driver.awaitCoordinator();
+        driver.appendAcknowledged(next);
+        changeReplica(driver, next, b, Action.RETURN);
+    }
+
+    private static CommandResult changeReplica(
+            ScenarioDriver driver, SimNode coordinator, SimNode node, Action action) {
+        return driver.command(
+                coordinator,
+                reply ->
+                        new AdminCommand.ChangeReplica(PARTITION, node.id(), action, false, reply));
     }
 
     /// The log has more than 600 kB, which take six seconds with the small limits.
@@ -226,11 +268,7 @@ final class MembershipScenarios {
         for (int i = 0; i < 3_000; i++) {
             driver.appendAcknowledged(coordinator);
         }
-        driver.command(
-                coordinator,
-                reply ->
-                        new AdminCommand.ChangeReplica(
-                                PARTITION, node.id(), Action.REBUILD, false, reply));
+        changeReplica(driver, coordinator, node, Action.REBUILD);
     }
 
     /// Pages take 10 ms each, which alone would let the copy end within ten seconds.

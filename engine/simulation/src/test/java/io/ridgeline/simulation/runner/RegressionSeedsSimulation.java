@@ -50,6 +50,8 @@ class RegressionSeedsSimulation {
     ///   watermark was before that command. `REPAIR_CONFIRMS_PROVEN`
     /// - 910039732 (H7): a page that an earlier process had requested paused all copying for good,
     ///   if the clock's values were negative. `CopyThrottleTest`
+    /// - 1598962119 (N9): a drained coordinator counted itself, and drained a second replica of
+    ///   three. That could never be confirmed. `SUSPENDED_COORDINATOR_IS_NO_COPY`
     /// - 1696210234 (H14): a coordinator that could not read its locks searched a short log for
     ///   damage in an endless loop, and never received the repair. `ReplicaLogTest`
     @ParameterizedTest
@@ -101,6 +103,7 @@ class RegressionSeedsSimulation {
                 41734,
                 910002372,
                 910039732,
+                1598962119,
                 1696210234
             })
     void breaksNoPromise(long seed) {
