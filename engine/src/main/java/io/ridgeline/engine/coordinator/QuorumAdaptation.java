@@ -67,6 +67,11 @@ public final class QuorumAdaptation {
     private void observe(Configuration latest) {
         long now = context.now();
         silentSince.keySet().removeIf(node -> latest.storageId(node) == null);
+        if (replication.countsItself()) {
+            silentSince.remove(context.self());
+        } else if (latest.storageId(context.self()) != null) {
+            silentSince.putIfAbsent(context.self(), now);
+        }
         for (Progress progress : replication.all()) {
             boolean responds = detector.isInContact(progress.node) && !progress.stalled;
             if (!responds || !progress.level) {
@@ -89,7 +94,8 @@ public final class QuorumAdaptation {
         int present = current.replicas() - silentSince.size();
         long since = Collections.max(silentSince.values());
         Quorum next = current;
-        if (hasPassed(since + policy.afterNanos())) {
+        // A coordinator does not remove itself (N6).
+        if (replication.countsItself() && hasPassed(since + policy.afterNanos())) {
             next = policy.choose(current, present, context.settings()::quorumOf);
         } else if (present < current.write()
                 && hasPassed(since + context.timings().detectorNanos())) {

@@ -160,16 +160,20 @@ public final class Replication {
         return progress.level && !isUnproven ? Degradation.NONE : Degradation.BEHIND;
     }
 
-    /// A replica may take over while its suspension is not confirmed yet, so a coordinator does not
-    /// always count (N9).
     private Degradation ownDegradation() {
-        Memberships memberships = log.memberships();
-        if (!memberships.isEmpty()
-                && !log.replicas().isSole()
-                && !memberships.latest().names(context.self(), log.storageId())) {
+        if (!countsItself()) {
             return Degradation.JOINING;
         }
         return log.isReadable() ? Degradation.NONE : Degradation.DAMAGED;
+    }
+
+    /// {@return whether the last configuration counts this replica} It may have taken over while
+    /// its suspension was not confirmed yet (N9).
+    boolean countsItself() {
+        Memberships memberships = log.memberships();
+        return memberships.isEmpty()
+                || log.replicas().isSole()
+                || memberships.latest().names(context.self(), log.storageId());
     }
 
     /// {@return whether the running process of a replica's node has acknowledged anything}

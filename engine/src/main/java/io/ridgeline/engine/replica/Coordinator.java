@@ -489,7 +489,11 @@ public final class Coordinator extends RoleState {
         upgrade.review();
         failback.onTimer(nowNanos);
         restore.onTimer(nowNanos);
-        transfer.onTimer(nowNanos).forEach(admission::onExecute);
+        if (transfer.isActive()) {
+            transfer.onTimer(nowNanos).forEach(admission::onExecute);
+            // If it has failed, an idle partition has no other occasion to try again (N6).
+            failback.review();
+        }
         reviewMembers();
     }
 

@@ -8,11 +8,13 @@ import io.ridgeline.engine.command.AdminCommand;
 import io.ridgeline.engine.command.AdminCommand.ChangeReplica.Action;
 import io.ridgeline.engine.command.CommandResult;
 import io.ridgeline.engine.message.FromCoordinator.ReplicateWrite;
+import io.ridgeline.engine.message.FromCoordinator.TransferConsent;
 import io.ridgeline.engine.message.Sync.PartitionSyncRequest;
 import io.ridgeline.engine.message.Sync.PartitionSyncResponse;
 import io.ridgeline.engine.message.Takeover.TakeoverRequest;
 import io.ridgeline.engine.message.ToCoordinator.ReplicateWriteAck;
 import io.ridgeline.engine.settings.AdaptationPolicy;
+import io.ridgeline.engine.state.PartitionStatus.Degradation;
 import io.ridgeline.simulation.cluster.SimNode;
 import io.ridgeline.simulation.plan.SyncMode;
 import java.util.List;
@@ -34,6 +36,11 @@ final class MembershipScenarios {
                         List.of(),
                         new Scenario.Setup(3),
                         MembershipScenarios::leaveDuringFailbackDelay),
+                new Scenario(
+                        "N6: the transfer of an idle partition fails",
+                        List.of("FAILED_TRANSFER_IS_REPEATED"),
+                        new Scenario.Setup(3),
+                        MembershipScenarios::failedTransfer),
                 new Scenario(
                         "N1: a change that the old set never saw",
                         List.of("CHANGE_NEEDS_OLD"),
@@ -98,7 +105,12 @@ final class MembershipScenarios {
                         "A4: the coordinator is lost while writes need all replicas",
                         List.of("ADAPT_KEEPS_CLAIM"),
                         new Scenario.Setup(3, 3, write),
-                        MembershipScenarios::coordinatorLostWithFullQuorum));
+                        MembershipScenarios::coordinatorLostWithFullQuorum),
+                new Scenario(
+                        "A5: a drained replica coordinates when the quorum could grow",
+                        List.of("ADAPT_OMITS_SUSPENDED_COORDINATOR"),
+                        new Scenario.Setup(3, 3, write),
+                        MembershipScenarios::drainedCoordinatorAdapts));
     }
 
     /// A replaces C by D, and only D gets that entry and X after it. B takes over with C. A must
@@ -208,12 +220,46 @@ final class MembershipScenarios {
         driver.appendAcknowledged(a);
     }
 
-    /// B takes over before its suspension is confirmed, and confirms it. It must not count itself
-    /// when C is to be drained, since A alone could never confirm that.
+    /// B must not count itself when C is to be drained, since A alone could never confirm that.
     private static void suspendedCoordinator(ScenarioDriver driver, Action action) {
         SimNode a = driver.startUpgraded();
         SimNode b = driver.otherThan(a);
         SimNode c = driver.otherThan(a, b);
+        takeOverDuringSuspension(driver, a, b, action);
+        CommandResult result = changeReplica(driver, b, c, Action.DRAIN);
+        require(
+                result instanceof CommandResult.Refused refused
+                        && refused.kind() == CommandResult.Refused.Kind.REPLICAS_UNAVAILABLE,
+                "a quorum of intact copies remains",
+                c.id() + ": " + result);
+        Degradation marked = driver.status(b).replicas().get(b.index()).degraded();
+        require(
+                marked == (action == Action.DRAIN ? Degradation.DRAINED : Degradation.JOINING),
+                "degraded replicas are marked",
+                "it is " + marked);
+        returnAfterTransfer(driver, b);
+    }
+
+    /// W is lowered while C is down. B is drained but cannot hand over when the probation of C
+    /// ends. It must not raise W to three again, since A and C could never confirm that.
+    private static void drainedCoordinatorAdapts(ScenarioDriver driver) {
+        SimNode a = driver.startUpgraded();
+        SimNode b = driver.otherThan(a);
+        SimNode c = driver.otherThan(a, b);
+        driver.crash(c);
+        driver.await("lower quorum", 10, () -> driver.status(a).quorum().write() == 2);
+        driver.start(c);
+        driver.run(1);
+        takeOverDuringSuspension(driver, a, b, Action.DRAIN);
+        driver.hold(b, null, TransferConsent.class, FOREVER);
+        driver.run(20);
+        driver.endHolds();
+        returnAfterTransfer(driver, b);
+    }
+
+    /// B takes over from A before its own suspension is confirmed, and confirms it.
+    private static void takeOverDuringSuspension(
+            ScenarioDriver driver, SimNode a, SimNode b, Action action) {
         driver.hold(null, a, ReplicateWriteAck.class, FOREVER);
         driver.cluster()
                 .command(
@@ -225,16 +271,19 @@ final class MembershipScenarios {
         driver.endHolds();
         driver.await("confirmed suspension", 10, () -> !driver.isVoter(b));
         driver.run(0.01);
-        CommandResult result = changeReplica(driver, b, c, Action.DRAIN);
-        require(
-                result instanceof CommandResult.Refused refused
-                        && refused.kind() == CommandResult.Refused.Kind.REPLICAS_UNAVAILABLE,
-                "a quorum of intact copies remains",
-                c.id() + ": " + result);
-        driver.await("transfer", 10, () -> driver.coordinates(a) || driver.coordinates(c));
+    }
+
+    private static void returnAfterTransfer(ScenarioDriver driver, SimNode suspended) {
+        driver.await("transfer", 10, () -> !driver.coordinates(suspended));
         SimNode next = driver.awaitCoordinator();
         driver.appendAcknowledged(next);
-        changeReplica(driver, next, b, Action.RETURN);
+        driver.run(1);
+        CommandResult result = changeReplica(driver, next, suspended, Action.RETURN);
+        require(
+                result instanceof CommandResult.Done,
+                "requests get the right answer",
+                "the return has ended with " + result);
+        driver.await("readmission", 10, () -> driver.isVoter(suspended));
     }
 
     private static CommandResult changeReplica(
@@ -331,6 +380,17 @@ final class MembershipScenarios {
         SimNode b = driver.awaitCoordinator();
         driver.run(2);
         driver.appendAcknowledged(b);
+    }
+
+    /// A is to leave, but its first transfer times out. The move must end without any write.
+    private static void failedTransfer(ScenarioDriver driver) {
+        SimNode a = driver.startUpgraded();
+        SimNode b = driver.otherThan(a);
+        driver.hold(a, null, TransferConsent.class, FOREVER);
+        driver.place(b, driver.otherThan(a, b));
+        driver.run(10);
+        driver.endHolds();
+        driver.await("end of the move", 10, () -> a.published(PARTITION) == null);
     }
 
     /// The successor is the same in both cases, but only a failback waits for half a minute.
