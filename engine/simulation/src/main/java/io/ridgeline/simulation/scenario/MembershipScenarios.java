@@ -207,7 +207,7 @@ final class MembershipScenarios {
         SimNode c = driver.otherThan(a, b);
         withholdEntries(driver, a, b);
         for (SimNode node : List.of(b, c)) {
-            CommandResult result = changeReplica(driver, a, node, Action.REBUILD);
+            CommandResult result = driver.changeReplica(a, node, Action.REBUILD);
             require(
                     node == b
                             ? result instanceof CommandResult.Done
@@ -226,7 +226,7 @@ final class MembershipScenarios {
         SimNode b = driver.otherThan(a);
         SimNode c = driver.otherThan(a, b);
         takeOverDuringSuspension(driver, a, b, action);
-        CommandResult result = changeReplica(driver, b, c, Action.DRAIN);
+        CommandResult result = driver.changeReplica(b, c, Action.DRAIN);
         require(
                 result instanceof CommandResult.Refused refused
                         && refused.kind() == CommandResult.Refused.Kind.REPLICAS_UNAVAILABLE,
@@ -278,20 +278,12 @@ final class MembershipScenarios {
         SimNode next = driver.awaitCoordinator();
         driver.appendAcknowledged(next);
         driver.run(1);
-        CommandResult result = changeReplica(driver, next, suspended, Action.RETURN);
+        CommandResult result = driver.changeReplica(next, suspended, Action.RETURN);
         require(
                 result instanceof CommandResult.Done,
                 "requests get the right answer",
                 "the return has ended with " + result);
         driver.await("readmission", 10, () -> driver.isVoter(suspended));
-    }
-
-    private static CommandResult changeReplica(
-            ScenarioDriver driver, SimNode coordinator, SimNode node, Action action) {
-        return driver.command(
-                coordinator,
-                reply ->
-                        new AdminCommand.ChangeReplica(PARTITION, node.id(), action, false, reply));
     }
 
     /// The log has more than 600 kB, which take six seconds with the small limits.
@@ -317,7 +309,7 @@ final class MembershipScenarios {
         for (int i = 0; i < 3_000; i++) {
             driver.appendAcknowledged(coordinator);
         }
-        changeReplica(driver, coordinator, node, Action.REBUILD);
+        driver.changeReplica(coordinator, node, Action.REBUILD);
     }
 
     /// Pages take 10 ms each, which alone would let the copy end within ten seconds.

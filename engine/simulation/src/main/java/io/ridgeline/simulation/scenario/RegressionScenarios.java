@@ -240,11 +240,7 @@ final class RegressionScenarios {
     private static void quorumWithDrained(ScenarioDriver driver) {
         SimNode a = driver.startUpgraded();
         SimNode b = driver.otherThan(a);
-        driver.command(
-                a,
-                reply ->
-                        new AdminCommand.ChangeReplica(
-                                PARTITION, b.id(), Action.DRAIN, false, reply));
+        driver.changeReplica(a, b, Action.DRAIN);
         driver.run(1);
         CommandResult result =
                 driver.command(
@@ -253,11 +249,7 @@ final class RegressionScenarios {
                 result instanceof CommandResult.Refused,
                 "a quorum can be confirmed",
                 "it was answered with " + result);
-        driver.command(
-                a,
-                reply ->
-                        new AdminCommand.ChangeReplica(
-                                PARTITION, b.id(), Action.RETURN, false, reply));
+        driver.changeReplica(a, b, Action.RETURN);
     }
 
     /// The log of B proves that an event is skipped, but B has not saved that watermark, and cannot

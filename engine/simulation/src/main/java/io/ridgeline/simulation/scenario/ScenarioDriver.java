@@ -1,6 +1,7 @@
 package io.ridgeline.simulation.scenario;
 
 import io.ridgeline.engine.command.AdminCommand;
+import io.ridgeline.engine.command.AdminCommand.ChangeReplica;
 import io.ridgeline.engine.command.CommandResult;
 import io.ridgeline.engine.message.FrameWriter;
 import io.ridgeline.engine.message.Message;
@@ -349,6 +350,13 @@ public final class ScenarioDriver {
         cluster.command(node, command.apply(results::add));
         await("result of the command", 10, () -> !results.isEmpty());
         return results.getFirst();
+    }
+
+    /// Drains, returns or rebuilds the replica on a node, and waits for the result.
+    CommandResult changeReplica(SimNode coordinator, SimNode node, ChangeReplica.Action action) {
+        return command(
+                coordinator,
+                reply -> new ChangeReplica(PARTITION, node.id(), action, false, reply));
     }
 
     /// Places the partition on some nodes, which learn of it within two seconds.

@@ -260,15 +260,10 @@ final class ZoneScenarios {
                     "return of " + node.id(),
                     30,
                     () ->
-                            driver.command(
+                            driver.changeReplica(
                                             driver.awaitCoordinator(),
-                                            reply ->
-                                                    new ChangeReplica(
-                                                            PARTITION,
-                                                            node.id(),
-                                                            ChangeReplica.Action.RETURN,
-                                                            false,
-                                                            reply))
+                                            node,
+                                            ChangeReplica.Action.RETURN)
                                     instanceof CommandResult.Done);
         }
         List<SimNode> nodes = driver.cluster().nodes();
