@@ -17,11 +17,15 @@ import io.ridgeline.client.RidgelineException;
 import io.ridgeline.client.Source;
 import io.ridgeline.client.fake.FakeServer;
 import io.ridgeline.client.fake.InMemoryEventStore;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -160,6 +164,37 @@ class AdminTest {
                     catchThrowableOfType(
                             RefusedException.class, () -> Admin.of(hasty).transfer(3, "n2"));
             assertThat(refused.outcome()).isEqualTo(Outcome.NOTHING_HAPPENED);
+        }
+    }
+
+    @Test
+    void aCommandThatTimesOutWhileItConnectsHasNoEffect() throws IOException {
+        try (ServerSocket silent = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
+                RidgelineClient hasty =
+                        RidgelineClient.builder()
+                                .servers("127.0.0.1:" + silent.getLocalPort())
+                                .timeout(Duration.ofMillis(500))
+                                .build()) {
+            RefusedException refused =
+                    catchThrowableOfType(
+                            RefusedException.class, () -> Admin.of(hasty).transfer(3, "n2"));
+            assertThat(refused.code()).isEqualTo(ErrorCode.TIMEOUT);
+            assertThat(refused.outcome()).isEqualTo(Outcome.NOTHING_HAPPENED);
+        }
+    }
+
+    @Test
+    void aCommandThatTimesOutAtItsServerMayHaveTakenEffect() {
+        CompletableFuture<Optional<Error>> answer = new CompletableFuture<>();
+        first.refuseCommands(partition -> answer.join());
+        second.refuseCommands(partition -> answer.join());
+        try (RidgelineClient hasty = client(Duration.ofSeconds(3))) {
+            IndeterminateException unknown =
+                    catchThrowableOfType(
+                            IndeterminateException.class, () -> Admin.of(hasty).transfer(3, "n2"));
+            assertThat(unknown.code()).isEqualTo(ErrorCode.TIMEOUT);
+        } finally {
+            answer.complete(Optional.empty());
         }
     }
 

@@ -1,5 +1,6 @@
 package io.ridgeline.client.internal;
 
+import io.grpc.Attributes;
 import io.grpc.CallOptions;
 import io.grpc.ClientStreamTracer;
 import io.grpc.Metadata;
@@ -422,7 +423,7 @@ public final class UnaryCalls {
                 : failure;
     }
 
-    /// Notes whether a request was sent. If not, it had no effect.
+    /// Notes whether a request was handed to a connection. If not, it had no effect.
     private static final class SentRequest extends ClientStreamTracer.Factory {
         private volatile boolean isSent;
 
@@ -430,11 +431,20 @@ public final class UnaryCalls {
         public ClientStreamTracer newClientStreamTracer(
                 ClientStreamTracer.StreamInfo info, Metadata headers) {
             return new ClientStreamTracer() {
+                // `outboundHeaders` would be too late: a call can end while its request waits in
+                // the connection's buffer, from which it is still delivered.
                 @Override
-                public void outboundHeaders() {
+                public void streamCreated(Attributes transport, Metadata sentHeaders) {
                     isSent = true;
                 }
             };
+        }
+
+        Failure failure(Throwable error) {
+            Failure failure =
+                    Failure.of(
+                            Status.fromThrowable(error), Status.trailersFromThrowable(error), true);
+            return isSent ? failure : failure.with(Outcome.NOTHING_HAPPENED);
         }
     }
 
@@ -513,14 +523,7 @@ public final class UnaryCalls {
 
                     @Override
                     public void onError(Throwable error) {
-                        onFailure.accept(
-                                error instanceof StatusRuntimeException failed
-                                        ? Failure.of(
-                                                failed.getStatus(),
-                                                failed.getTrailers(),
-                                                sent.isSent)
-                                        : Failure.of(
-                                                Status.fromThrowable(error), null, sent.isSent));
+                        onFailure.accept(sent.failure(error));
                     }
 
                     @Override
